@@ -1,5 +1,6 @@
 package dev.portolan.dns.upstream;
 
+import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.EdnsOption;
 import dev.portolan.dns.wire.HeaderFlags;
 import dev.portolan.dns.wire.Query;
@@ -11,54 +12,64 @@ import org.xbill.DNS.EDNSOption;
 import org.xbill.DNS.GenericEDNSOption;
 import org.xbill.DNS.Header;
 import org.xbill.DNS.Message;
-import org.xbill.DNS.Name;
 import org.xbill.DNS.OPTRecord;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
 /** A query encoded for an upstream server, with a new message ID to resist spoofing (RFC 5452). */
 public final class UpstreamQuery {
-    private static final int UDP_PAYLOAD_BYTES = 1232;
+    private static final short UDP_PAYLOAD_BYTES = 1232;
+    private static final int FORWARDED_FLAGS =
+            HeaderFlags.RECURSION_DESIRED
+                    | HeaderFlags.CHECKING_DISABLED
+                    | HeaderFlags.AUTHENTIC_DATA;
+    private static final int DNSSEC_OK = 0x8000;
     private static final int PADDING_OPTION = 12;
     private static final int HEADER_BYTES = 12;
     private static final int SCOPE_PREFIX_OFFSET = 3;
 
+    /** The size of a question without its name, and of an OPT record without options. */
+    private static final int QUESTION_BYTES = 4;
+
+    private static final int OPT_BYTES = 11;
+
+    /** One question, no answer, no authority, and the OPT record. */
+    private static final byte[] SECTION_COUNTS = {0, 1, 0, 0, 0, 0, 0, 1};
+
     private final int id;
-    private final Record question;
+    private final Query query;
     private final byte[] bytes;
 
-    private UpstreamQuery(int id, Record question, byte[] bytes) {
+    private UpstreamQuery(int id, Query query, byte[] bytes) {
         this.id = id;
-        this.question = question;
+        this.query = query;
         this.bytes = bytes;
     }
 
     /**
-     * Encodes a query.
+     * Encodes a query, with an OPT record (RFC 6891 §6.1.2).
      *
      * @param id a random message ID
-     * @throws IOException if the name is invalid
      */
-    public static UpstreamQuery of(Query query, int id) throws IOException {
-        var message = new Message(id);
-        Header header = message.getHeader();
-        setFlag(header, org.xbill.DNS.Flags.RD, query.recursionDesired());
-        setFlag(header, org.xbill.DNS.Flags.CD, query.checkingDisabled());
-        setFlag(header, org.xbill.DNS.Flags.AD, (query.flags() & HeaderFlags.AUTHENTIC_DATA) != 0);
-        Record question =
-                Record.newRecord(
-                        new Name(query.name().toWire()), query.type(), query.recordClass());
-        message.addRecord(question, Section.QUESTION);
-        int flags = query.dnssecOk() ? 0x8000 : 0;
-        message.addRecord(
-                new OPTRecord(UDP_PAYLOAD_BYTES, 0, 0, flags, forwardedOptions(query)),
-                Section.ADDITIONAL);
-        return new UpstreamQuery(id, question, message.toWire());
+    public static UpstreamQuery of(Query query, int id) {
+        byte[] options = forwardedOptions(query);
+        int length =
+                HEADER_BYTES + query.name().length() + QUESTION_BYTES + OPT_BYTES + options.length;
+        ByteBuffer message = ByteBuffer.allocate(length);
+        message.putShort((short) id).putShort((short) (query.flags() & FORWARDED_FLAGS));
+        message.put(SECTION_COUNTS).put(query.name().toWire());
+        message.putShort((short) query.type()).putShort((short) query.recordClass());
+        message.put((byte) 0).putShort((short) RecordType.OPT).putShort(UDP_PAYLOAD_BYTES);
+        message.putInt(query.dnssecOk() ? DNSSEC_OK : 0);
+        message.putShort((short) options.length).put(options);
+        return new UpstreamQuery(id, query, message.array());
     }
 
     /** Returns the encoded message. Callers must not modify the array. */
@@ -66,25 +77,18 @@ public final class UpstreamQuery {
         return bytes;
     }
 
-    private static void setFlag(Header header, int flag, boolean set) {
-        if (set) {
-            header.setFlag(flag);
-        }
-    }
-
-    /** Returns the client's EDNS options without the hop-by-hop ones. */
-    private static List<EDNSOption> forwardedOptions(Query query) {
-        if (query.edns().isEmpty() || query.edns().get().options().isEmpty()) {
-            return List.of();
-        }
-        List<EDNSOption> options = new ArrayList<>();
-        for (EdnsOption option : query.edns().get().options()) {
+    /** Encodes the client's EDNS options without the hop-by-hop ones. */
+    private static byte[] forwardedOptions(Query query) {
+        var options = new ByteArrayOutputStream(0);
+        for (EdnsOption option : query.edns().map(Query.Edns::options).orElse(List.of())) {
             switch (option.code()) {
                 case EdnsOption.COOKIE, EdnsOption.TCP_KEEPALIVE, PADDING_OPTION -> {}
-                default -> options.add(new GenericEDNSOption(option.code(), option.data()));
+                default ->
+                        options.writeBytes(
+                                new GenericEDNSOption(option.code(), option.data()).toWire());
             }
         }
-        return options;
+        return options.toByteArray();
     }
 
     /**
@@ -96,10 +100,16 @@ public final class UpstreamQuery {
     public Reply parseResponse(byte[] response, int length, String source) throws IOException {
         Message message = new Message(Arrays.copyOf(response, length));
         Record echoed = message.getQuestion();
-        if (!isAnsweredBy(response, length) || echoed == null || !echoed.equals(question)) {
+        if (!isAnsweredBy(response, length) || echoed == null || !isOurQuestion(echoed)) {
             throw new IOException("the response does not match the query");
         }
         return toReply(message, source);
+    }
+
+    private boolean isOurQuestion(Record echoed) {
+        return echoed.getType() == query.type()
+                && echoed.getDClass() == query.recordClass()
+                && DomainName.ofWire(echoed.getName().toWire()).equals(query.name());
     }
 
     /** Returns true if the message is a response with this query's ID. */

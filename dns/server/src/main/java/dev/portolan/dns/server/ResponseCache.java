@@ -33,6 +33,9 @@ final class ResponseCache {
     /** Larger responses are rare, and cost more to cache than to rebuild. */
     private static final int MAX_RESPONSE_BYTES = 512;
 
+    /** The cache starts again empty when its entries take this much of the heap. */
+    private static final long MAX_RETAINED_BYTES = Runtime.getRuntime().maxMemory() / 4;
+
     private static final int HEADER_BYTES = 12;
     private static final int ID_BYTES = 2;
     private static final VarHandle LONG_VIEW =
@@ -66,6 +69,7 @@ final class ResponseCache {
 
     private @Nullable ZoneRouter router;
     private int hash;
+    private long retainedBytes;
 
     /**
      * A cached response and the conditions under which it is valid. A response that depends on the
@@ -100,6 +104,11 @@ final class ResponseCache {
             this.version = version;
             this.scope = reply.audience().scope().orElse(null);
             this.original = chain.reportsCacheHits() ? new Original(route.request(), reply) : null;
+        }
+
+        /** Estimates the heap that the entry takes. A decoded message is larger than its bytes. */
+        private int retainedBytes() {
+            return original == null ? 64 + bytes.length : 512 + 3 * bytes.length;
         }
 
         private boolean matches(byte[] packet, int length) {
@@ -156,7 +165,7 @@ final class ResponseCache {
     void prefetch(ZoneRouter current, byte[][] packets, int[] lengths, int count) {
         if (router != current) {
             router = current;
-            Arrays.fill(slots, null);
+            clear();
         }
         int sum = 0;
         for (int i = 0; i < count; i++) {
@@ -254,9 +263,23 @@ final class ResponseCache {
                 && Versions.of(route.chain()).equals(before)) {
             byte[] bytes = Arrays.copyOf(response, responseLength + length - ID_BYTES);
             System.arraycopy(packet, ID_BYTES, bytes, responseLength, length - ID_BYTES);
-            slots[slot] = new Entry(bytes, responseLength, route, reply, version);
-            slotHashes[slot] = hash;
+            store(slot, new Entry(bytes, responseLength, route, reply, version));
         }
+    }
+
+    private void store(int slot, Entry entry) {
+        if (retainedBytes > MAX_RETAINED_BYTES) {
+            clear();
+        }
+        Entry replaced = slots[slot];
+        retainedBytes += entry.retainedBytes() - (replaced == null ? 0 : replaced.retainedBytes());
+        slots[slot] = entry;
+        slotHashes[slot] = hash;
+    }
+
+    private void clear() {
+        Arrays.fill(slots, null);
+        retainedBytes = 0;
     }
 
     /**

@@ -6,6 +6,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.SegmentAllocator;
 import java.lang.foreign.ValueLayout;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -40,6 +41,9 @@ final class BatchUdpSocket implements UdpSocket {
      * compete for the same CPU cache sets.
      */
     private static final int PACKET_STRIDE = MAX_PACKET_BYTES + 192;
+
+    /** Room for the structs of one {@link #send}, with their alignment. */
+    private static final long SEND_STRUCT_BYTES = 256;
 
     private final LinuxUdpDescriptor socket;
 
@@ -232,19 +236,23 @@ final class BatchUdpSocket implements UdpSocket {
     public void send(byte[] bytes, int length, InetAddress from, InetSocketAddress to)
             throws IOException {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment name = arena.allocate(SockaddrCodec.SIZE, Long.BYTES);
-            MemorySegment packet = arena.allocate(length);
+            // One malloc instead of six.
+            var block =
+                    SegmentAllocator.slicingAllocator(
+                            arena.allocate(SEND_STRUCT_BYTES + length, Long.BYTES));
+            MemorySegment name = block.allocate(SockaddrCodec.SIZE, Long.BYTES);
+            MemorySegment packet = block.allocate(length);
             MemorySegment.copy(bytes, 0, packet, ValueLayout.JAVA_BYTE, 0, length);
-            MemorySegment header = arena.allocate(MMSGHDR_BYTES, Long.BYTES);
-            MemorySegment vector = arena.allocate(IOVEC_BYTES, Long.BYTES);
+            MemorySegment header = block.allocate(MMSGHDR_BYTES, Long.BYTES);
+            MemorySegment vector = block.allocate(IOVEC_BYTES, Long.BYTES);
             setName(header, 0, name.address(), SockaddrCodec.write(name, to, socket.family()));
             setPacket(header, 0, vector, packet.address(), length);
             if (socket.packetInfoEnabled() && !from.isAnyLocalAddress()) {
-                MemorySegment info = arena.allocate(PacketInfo.SIZE, Long.BYTES);
+                MemorySegment info = block.allocate(PacketInfo.SIZE, Long.BYTES);
                 setControl(
                         header, 0, info.address(), PacketInfo.write(info, from, socket.family()));
             }
-            MemorySegment localState = Libc.newCallState(arena);
+            MemorySegment localState = Libc.newCallState(block);
             int result;
             do {
                 result = send(localState, header, 1);

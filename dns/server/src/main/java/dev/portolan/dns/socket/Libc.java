@@ -9,6 +9,7 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.SegmentAllocator;
 import java.lang.foreign.StructLayout;
 import java.lang.invoke.MethodHandle;
 import java.lang.ref.Reference;
@@ -91,8 +92,8 @@ final class Libc {
     }
 
     /** Allocates a segment that captures {@code errno}. */
-    static MemorySegment newCallState(Arena arena) {
-        return arena.allocate(CALL_STATE_LAYOUT);
+    static MemorySegment newCallState(SegmentAllocator allocator) {
+        return allocator.allocate(CALL_STATE_LAYOUT);
     }
 
     static int errno(MemorySegment callState) {

@@ -304,14 +304,26 @@ public final class DomainName {
 
     /**
      * Converts all bytes alike. Length bytes are below 64, so they are never mistaken for letters.
+     * Returns the same array if it has no capital letter, which saves most names a copy.
      */
     private static byte[] toLowerCase(byte[] wire) {
+        int first = 0;
+        while (first < wire.length && !isCapital(wire[first])) {
+            first++;
+        }
+        if (first == wire.length) {
+            return wire;
+        }
         byte[] lower = wire.clone();
-        for (int i = 0; i < lower.length; i++) {
-            if (lower[i] >= 'A' && lower[i] <= 'Z') {
+        for (int i = first; i < lower.length; i++) {
+            if (isCapital(lower[i])) {
                 lower[i] = (byte) (lower[i] + ('a' - 'A'));
             }
         }
         return lower;
+    }
+
+    private static boolean isCapital(byte octet) {
+        return octet >= 'A' && octet <= 'Z';
     }
 }

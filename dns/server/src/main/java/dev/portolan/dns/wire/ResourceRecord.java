@@ -93,12 +93,11 @@ public final class ResourceRecord {
 
     /** Converts a dnsjava record. */
     public static ResourceRecord of(Record record) {
-        Name name = record.getName();
+        int nameLength = record.getName().length();
         byte[] wire = record.toWire(Section.ANSWER);
-        byte[] data = new byte[wire.length - name.length() - 10];
-        System.arraycopy(wire, name.length() + 10, data, 0, data.length);
+        byte[] data = Arrays.copyOfRange(wire, nameLength + 10, wire.length);
         return new ResourceRecord(
-                DomainName.ofWire(name.toWire()),
+                DomainName.ofWire(Arrays.copyOf(wire, nameLength)),
                 record.getType(),
                 record.getDClass(),
                 record.getTTL(),

@@ -22,12 +22,16 @@ final class ResponseCacheEntry {
     private static final EdnsOption STALE = EdnsOption.extendedError(3, "");
     private static final EdnsOption STALE_NXDOMAIN = EdnsOption.extendedError(19, "");
 
+    /** The heap that an entry takes beside its records: its key, map node and reply objects. */
+    private static final int OVERHEAD_BYTES = 512;
+
     private final Reply reply;
     private final CacheCategory cacheCategory;
     private final boolean answersQuery;
     private final long storedAtMillis;
     private final long ttlSeconds;
     private final Optional<ResponseCacheEntry> previousAnswer;
+    private final long retainedBytes;
     private final AtomicBoolean refreshing = new AtomicBoolean();
     private volatile long retryAtMillis = Long.MIN_VALUE;
     private volatile Rendered lastRendered;
@@ -71,12 +75,25 @@ final class ResponseCacheEntry {
         this.previousAnswer = previousAnswer;
         this.lastRendered = new Rendered(DomainName.ROOT, -1, false, false, this.reply);
         this.lastHitMillis = storedAtMillis;
+        this.retainedBytes =
+                OVERHEAD_BYTES
+                        + bytesOf(reply.answers())
+                        + bytesOf(reply.authority())
+                        + bytesOf(reply.additional())
+                        + previousAnswer.map(ResponseCacheEntry::retainedBytes).orElse(0L);
     }
 
-    /** Estimates the heap retained by the entry's records. */
+    /** Estimates the heap that the entry takes in a cache. */
     long retainedBytes() {
-        return reply.allRecords().stream().mapToLong(ResourceRecord::retainedBytes).sum()
-                + previousAnswer.map(ResponseCacheEntry::retainedBytes).orElse(0L);
+        return retainedBytes;
+    }
+
+    private static long bytesOf(List<ResourceRecord> records) {
+        long bytes = 0;
+        for (ResourceRecord record : records) {
+            bytes += record.retainedBytes();
+        }
+        return bytes;
     }
 
     CacheCategory cacheCategory() {

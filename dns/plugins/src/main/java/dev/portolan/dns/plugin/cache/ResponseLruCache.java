@@ -10,10 +10,14 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /** A sharded LRU map of responses, bounded by entry count and by memory. Thread-safe. */
 final class ResponseLruCache {
-    private static final int SHARDS = 256;
+    private static final int SHARD_BITS = 8;
+    private static final int SHARDS = 1 << SHARD_BITS;
 
     /** The mean size of an entry beyond which the cache holds fewer entries than its capacity. */
     private static final long MEAN_ENTRY_BYTES = 8192;
+
+    /** The share of the heap that one cache may take, whatever its capacity. */
+    private static final long MAX_SHARD_BYTES = Runtime.getRuntime().maxMemory() / 8 / SHARDS;
 
     private final Shard[] shards = new Shard[SHARDS];
 
@@ -78,9 +82,12 @@ final class ResponseLruCache {
         return size;
     }
 
+    /**
+     * Selects by the high bits of a Fibonacci hash. The shard's map uses the low bits, so with
+     * those all its keys would share one bucket.
+     */
     private Shard shard(Key key) {
-        int hash = key.hashCode();
-        return shards[(hash ^ hash >>> 16) & SHARDS - 1];
+        return shards[(key.hashCode() * 0x9E3779B9) >>> (Integer.SIZE - SHARD_BITS)];
     }
 
     /**
@@ -112,7 +119,7 @@ final class ResponseLruCache {
             try {
                 removeLocked(key);
                 long bytes = entry.retainedBytes();
-                long maxBytes = capacity * MEAN_ENTRY_BYTES;
+                long maxBytes = Math.min(capacity * MEAN_ENTRY_BYTES, MAX_SHARD_BYTES);
                 if (bytes > maxBytes) {
                     return false;
                 }

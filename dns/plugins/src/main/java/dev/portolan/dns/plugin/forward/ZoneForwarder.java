@@ -35,6 +35,9 @@ final class ZoneForwarder {
     /** The time after which no further attempt starts. */
     private static final Duration TOTAL_TIMEOUT = Duration.ofSeconds(5);
 
+    private static final Reply NOT_TRIED =
+            Reply.failure(ResponseCode.SERVFAIL, NAME, "timed out before any upstream was tried");
+
     private final ForwardSettings settings;
     private final RandomGenerator random;
     private final List<ForwardUpstream> upstreams = new ArrayList<>();
@@ -93,8 +96,8 @@ final class ZoneForwarder {
     }
 
     private Reply forwardToHealthy(Request request) {
-        List<ForwardUpstream> healthy =
-                upstreams.stream().filter(upstream -> !upstream.health().isDown()).toList();
+        List<ForwardUpstream> healthy = new ArrayList<>(upstreams);
+        healthy.removeIf(upstream -> upstream.health().isDown());
         if (healthy.isEmpty()) {
             allUpstreamsDown.increment();
             if (settings.failFast()) {
@@ -114,9 +117,7 @@ final class ZoneForwarder {
      * time run out.
      */
     private Reply tryInOrder(Request request, List<ForwardUpstream> ordered) {
-        Reply lastResponse =
-                Reply.failure(
-                        ResponseCode.SERVFAIL, NAME, "timed out before any upstream was tried");
+        Reply lastResponse = NOT_TRIED;
         long startNanos = System.nanoTime();
         int maxAttempts = settings.maxAttempts();
         for (int attempt = 0;

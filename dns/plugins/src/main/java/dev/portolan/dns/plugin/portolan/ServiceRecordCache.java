@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 final class ServiceRecordCache {
     private static final int CAPACITY = 1 << 16;
     private static final int WAYS = 4;
-    private static final long MAX_BYTES = 64L << 20;
+    private static final long MAX_BYTES = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8);
 
     private final AtomicReferenceArray<@Nullable Entry> entries =
             new AtomicReferenceArray<>(CAPACITY);
