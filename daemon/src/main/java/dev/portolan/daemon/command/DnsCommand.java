@@ -4,6 +4,7 @@ import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.GrpcCaller;
 import dev.portolan.daemon.cluster.InformerKubernetesSource;
 import dev.portolan.daemon.node.ComponentLifecycle;
+import dev.portolan.daemon.resolver.OldGenerationLimiter;
 import dev.portolan.daemon.resolver.RemoteCatalogSource;
 import dev.portolan.discovery.member.SlowStart;
 import dev.portolan.dns.DnsOptions;
@@ -60,7 +61,7 @@ public final class DnsCommand implements Callable<Integer> {
     @Mixin private LogFormatOption logFormat;
 
     @Option(
-            names = "--corefile",
+            names = {"--corefile", "-conf"},
             paramLabel = "FILE",
             description = "The Corefile to serve (default: ${DEFAULT-VALUE}).")
     private Path corefile = Path.of("Corefile");
@@ -123,6 +124,7 @@ public final class DnsCommand implements Callable<Integer> {
         if (dns.isFederated()) {
             caller.complete(connect());
         }
+        lifecycle.add("heap limit", OldGenerationLimiter.start());
         PrintWriter out = spec.commandLine().getOut();
         out.print(dns.banner());
         out.flush();
