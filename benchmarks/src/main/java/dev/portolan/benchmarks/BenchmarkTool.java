@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 /** The external programs that benchmarks run, each with its Debian package. */
 public enum BenchmarkTool {
     CC("gcc"),
+    COREDNS("coredns (Debian 12 has none: run scripts/lab install)"),
     DNSPERF("dnsperf"),
     ETCD("etcd-server"),
     ETCDCTL("etcd-client"),
@@ -69,10 +70,14 @@ public enum BenchmarkTool {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Searches {@code PATH}, then {@code /usr/sbin}, where Debian installs servers. */
+    /**
+     * Searches {@code PATH}, then {@code /usr/sbin}, where Debian installs servers, then the lab's
+     * CoreDNS.
+     */
     private Optional<Path> find() {
         return Stream.of(
-                        (System.getenv().getOrDefault("PATH", "/usr/bin") + ":/usr/sbin")
+                        (System.getenv().getOrDefault("PATH", "/usr/bin")
+                                        + ":/usr/sbin:/opt/real-cluster/coredns/bin")
                                 .split(":"))
                 .map(directory -> Path.of(directory, program()))
                 .filter(Files::isExecutable)

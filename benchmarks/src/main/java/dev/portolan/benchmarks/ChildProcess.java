@@ -18,11 +18,11 @@ import java.util.stream.Stream;
  */
 public final class ChildProcess implements AutoCloseable {
     /**
-     * The JVM options that {@code ./portolan} uses for a resolver, except those that only affect
-     * startup.
+     * The JVM options that {@code deploy/jvm/run} gives a resolver. The working directory must be a
+     * checkout.
      */
     public static final List<String> RESOLVER_JVM_OPTIONS =
-            List.of("-XX:+UseSerialGC", "-XX:+UseTransparentHugePages", "-Xmx1g");
+            List.of("@deploy/jvm/dns.options", "-XX:+UseTransparentHugePages", "-Xmx1g");
 
     private static final long EXIT_TIMEOUT_SECONDS = 10;
 

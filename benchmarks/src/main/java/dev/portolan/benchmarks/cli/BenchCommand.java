@@ -9,6 +9,8 @@ import dev.portolan.benchmarks.api.ApiSuite;
 import dev.portolan.benchmarks.control.ControlSuite;
 import dev.portolan.benchmarks.control.TakeoverSuite;
 import dev.portolan.benchmarks.dns.DnsSuite;
+import dev.portolan.benchmarks.dns.ResolverSuite;
+import dev.portolan.benchmarks.members.DaemonMemorySuite;
 import dev.portolan.benchmarks.members.EtcdEngineSuite;
 import dev.portolan.benchmarks.members.IdleMembersSuite;
 import dev.portolan.benchmarks.members.LostMemberSuite;
@@ -47,6 +49,7 @@ public final class BenchCommand implements Callable<Integer> {
             List.of(
                     new PlacementSuite(),
                     new DnsSuite(),
+                    new ResolverSuite(),
                     new ControlSuite(),
                     new TakeoverSuite(),
                     new EtcdEngineSuite(),
@@ -54,6 +57,7 @@ public final class BenchCommand implements Callable<Integer> {
                     new MembersSuite(),
                     new LostMemberSuite(),
                     new IdleMembersSuite(),
+                    new DaemonMemorySuite(),
                     new RealMembersSuite(),
                     new VolumesSuite());
 

@@ -21,8 +21,7 @@ import java.util.stream.IntStream;
 final class PortolanKeyValueCluster implements KeyValueCluster {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private static final List<String> GC_OPTIONS =
-            List.of("-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", "-XX:G1HeapRegionSize=8m");
+    private static final List<String> DAEMON_OPTIONS = List.of("@deploy/jvm/daemon.options");
 
     private final Path directory;
     private final String maxHeap;
@@ -121,7 +120,7 @@ final class PortolanKeyValueCluster implements KeyValueCluster {
     }
 
     private void start(int i) {
-        List<String> options = new ArrayList<>(GC_OPTIONS);
+        List<String> options = new ArrayList<>(DAEMON_OPTIONS);
         options.add("-Xmx" + maxHeap);
         List<String> arguments =
                 new ArrayList<>(

@@ -92,7 +92,7 @@ record ComparedDnsServers(
     }
 
     /** Generates a zone with one to five addresses per service. */
-    private static String zoneFile() {
+    static String zoneFile() {
         StringBuilder zone =
                 new StringBuilder(
                         """

@@ -26,7 +26,7 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process)
     private static final int PROBE_TIMEOUT_MILLIS = 200;
 
     /** The core for the servers. The load generator runs on core 0. */
-    private static final int SERVER_CORE = 1;
+    static final int SERVER_CORE = 1;
 
     /** Computed before this process is pinned, which changes the number of available CPUs. */
     private static final String ALL_CORES = "0-" + (Runtime.getRuntime().availableProcessors() - 1);
@@ -141,23 +141,33 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process)
         List<DnsServerProcess> started = new ArrayList<>();
         try {
             for (Baseline baseline : BASELINES) {
-                ListenPorts ports = ListenPorts.findFree();
-                Path serverDirectory = Files.createDirectories(directory.resolve(baseline.name()));
-                Files.copy(directory.resolve("zone"), serverDirectory.resolve("zone"));
-                Path settings =
-                        Files.writeString(
-                                serverDirectory.resolve("settings"),
-                                ports.renderConfig(
-                                        baseline.settings(), serverDirectory, directory));
-                List<String> command = new ArrayList<>(List.of(baseline.program().executable()));
-                baseline.arguments().forEach(argument -> command.add(argument.formatted(settings)));
-                started.add(start(baseline.name(), ports, command, serverDirectory));
+                started.add(start(baseline, directory));
             }
             return started;
         } catch (IOException | RuntimeException e) {
             started.forEach(DnsServerProcess::close);
             throw e;
         }
+    }
+
+    /** Starts NSD on the load generator's core, as the upstream of servers that forward. */
+    static DnsServerProcess startUpstream(Path directory) throws IOException {
+        DnsServerProcess nsd = start(BASELINES.getFirst(), directory);
+        pin(nsd.process.pid(), 1 - SERVER_CORE);
+        return nsd;
+    }
+
+    private static DnsServerProcess start(Baseline baseline, Path directory) throws IOException {
+        ListenPorts ports = ListenPorts.findFree();
+        Path serverDirectory = Files.createDirectories(directory.resolve(baseline.name()));
+        Files.copy(directory.resolve("zone"), serverDirectory.resolve("zone"));
+        Path settings =
+                Files.writeString(
+                        serverDirectory.resolve("settings"),
+                        ports.renderConfig(baseline.settings(), serverDirectory, directory));
+        List<String> command = new ArrayList<>(List.of(baseline.program().executable()));
+        baseline.arguments().forEach(argument -> command.add(argument.formatted(settings)));
+        return start(baseline.name(), ports, command, serverDirectory);
     }
 
     /**

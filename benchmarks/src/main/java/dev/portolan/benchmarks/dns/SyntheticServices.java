@@ -99,9 +99,14 @@ final class SyntheticServices {
     }
 
     static byte[] query(int id, String service, int type) {
+        return queryInZone(id, service + ".bench.svc", type);
+    }
+
+    /** Encodes a query for a name that is relative to {@code clusterset.local}. */
+    static byte[] queryInZone(int id, String name, int type) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.writeBytes(new byte[] {(byte) (id >> 8), (byte) id, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0});
-        for (String label : new String[] {service, "bench", "svc", "clusterset", "local"}) {
+        for (String label : (name + ".clusterset.local").split("\\.", -1)) {
             out.write(label.length());
             out.writeBytes(label.getBytes(StandardCharsets.US_ASCII));
         }

@@ -3,12 +3,12 @@ package dev.portolan.benchmarks.members;
 import dev.portolan.benchmarks.BenchmarkPoller;
 import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.DaemonLauncher;
+import dev.portolan.benchmarks.ResidentMemory;
 import dev.portolan.control.engines.LocalPorts;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.UserKubeconfig;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -42,17 +42,8 @@ record BenchmarkDaemon(ChildProcess process, ControlClient api) implements AutoC
                 api.send("POST", collection, "application/json", json), "POST " + collection);
     }
 
-    /** Reads the resident set size from Linux's {@code /proc}. */
-    double residentMebibytes() throws IOException {
-        return residentMebibytes(process.pid());
-    }
-
-    static double residentMebibytes(long pid) throws IOException {
-        return Files.readAllLines(Path.of("/proc", Long.toString(pid), "status")).stream()
-                .filter(line -> line.startsWith("VmRSS:"))
-                .mapToDouble(line -> Long.parseLong(line.replaceAll("\\D", "")) / 1024.0)
-                .findFirst()
-                .orElseThrow();
+    ResidentMemory memory() throws IOException {
+        return ResidentMemory.of(process.pid());
     }
 
     @Override

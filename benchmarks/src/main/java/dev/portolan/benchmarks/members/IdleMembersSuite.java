@@ -48,7 +48,7 @@ public final class IdleMembersSuite implements BenchmarkSuite {
             rows.accept(
                     ResultRow.of(
                             label + "resident memory",
-                            daemon.residentMebibytes(),
+                            daemon.memory().mebibytes(),
                             "MiB",
                             new ResultRow.Goal.AtMost(GOAL_MEBIBYTES)));
         }

@@ -53,13 +53,7 @@ public final class LostMemberSuite implements BenchmarkSuite {
             SimulatedCluster victim = members.all().getFirst();
             List<SimulatedCluster> survivors = members.all().subList(1, MEMBERS);
             setTaints(daemon, survivors, "[{\"key\": \"bench\", \"effect\": \"NoSchedule\"}]");
-            for (int i = 0; i < workloads; i++) {
-                daemon.create(
-                        "/apis/apps/v1/namespaces/default/deployments",
-                        PropagationLatencyBenchmark.deployment("web-" + i).toJson());
-            }
-            daemon.create(
-                    "/apis/portolan.dev/v1alpha1/namespaces/default/placementpolicies", POLICY);
+            createWorkloads(daemon, workloads);
             awaitDeployments(List.of(victim), workloads);
             setTaints(daemon, survivors, "[]");
 
@@ -72,6 +66,16 @@ public final class LostMemberSuite implements BenchmarkSuite {
                             .formatted(MEMBERS, workloads);
             rows.accept(ResultRow.of(label, seconds, "s", new ResultRow.Goal.AtMost(GOAL_SECONDS)));
         }
+    }
+
+    /** Creates Deployments of one replica, and then the policy that places them. */
+    static void createWorkloads(BenchmarkDaemon daemon, int count) {
+        for (int i = 0; i < count; i++) {
+            daemon.create(
+                    "/apis/apps/v1/namespaces/default/deployments",
+                    PropagationLatencyBenchmark.deployment("web-" + i).toJson());
+        }
+        daemon.create("/apis/portolan.dev/v1alpha1/namespaces/default/placementpolicies", POLICY);
     }
 
     private static void setTaints(
@@ -109,7 +113,7 @@ public final class LostMemberSuite implements BenchmarkSuite {
                 });
     }
 
-    private static void awaitDeployments(List<SimulatedCluster> members, int count) {
+    static void awaitDeployments(List<SimulatedCluster> members, int count) {
         BenchmarkPoller.until(
                 TIMEOUT,
                 POLL_INTERVAL,

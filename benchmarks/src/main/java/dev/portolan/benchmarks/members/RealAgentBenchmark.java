@@ -1,5 +1,6 @@
 package dev.portolan.benchmarks.members;
 
+import dev.portolan.benchmarks.ResidentMemory;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.model.fixture.LabLayout;
 
@@ -56,7 +57,7 @@ record RealAgentBenchmark(BenchmarkLab lab, boolean quick) {
         return List.of(
                 ResultRow.of(
                         "idle agent with two peers, resident memory",
-                        BenchmarkDaemon.residentMebibytes(agent.pid()),
+                        ResidentMemory.of(agent.pid()).mebibytes(),
                         "MiB",
                         new ResultRow.Goal.AtMost(GOAL_MEBIBYTES)),
                 ResultRow.of(
