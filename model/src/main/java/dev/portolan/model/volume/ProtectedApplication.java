@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -155,142 +156,98 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
         }
 
         public Status withPrimary(Optional<ClusterName> newPrimary, Epoch newEpoch) {
-            return new Status(
-                    newPrimary,
-                    newEpoch,
-                    phase,
-                    reason,
-                    replicas,
-                    conditions,
-                    target,
-                    recovery,
-                    lastRecovery,
-                    failbackSuspended,
-                    lastDrill,
-                    divergences,
-                    restorePoints);
+            return with(copy -> {
+                copy.primary = newPrimary;
+                copy.epoch = newEpoch;
+            });
         }
 
         public Status withPhase(String newPhase, String newReason) {
-            return new Status(
-                    primary,
-                    epoch,
-                    newPhase,
-                    newReason,
-                    replicas,
-                    conditions,
-                    target,
-                    recovery,
-                    lastRecovery,
-                    failbackSuspended,
-                    lastDrill,
-                    divergences,
-                    restorePoints);
+            return with(copy -> {
+                copy.phase = newPhase;
+                copy.reason = newReason;
+            });
         }
 
         public Status withRecoveries(
                 Optional<Recovery> current,
                 Optional<Recovery> last,
                 Optional<ClusterName> suspended) {
-            return new Status(
-                    primary,
-                    epoch,
-                    phase,
-                    reason,
-                    replicas,
-                    conditions,
-                    target,
-                    current,
-                    last,
-                    suspended,
-                    lastDrill,
-                    divergences,
-                    restorePoints);
+            return with(copy -> {
+                copy.recovery = current;
+                copy.lastRecovery = last;
+                copy.failbackSuspended = suspended;
+            });
         }
 
         public Status withDivergences(List<Divergence.Located> newDivergences) {
-            return new Status(
-                    primary,
-                    epoch,
-                    phase,
-                    reason,
-                    replicas,
-                    conditions,
-                    target,
-                    recovery,
-                    lastRecovery,
-                    failbackSuspended,
-                    lastDrill,
-                    newDivergences,
-                    restorePoints);
+            return with(copy -> copy.divergences = newDivergences);
         }
 
         public Status withReplicas(List<ReplicaStatus> newReplicas) {
-            return new Status(
-                    primary,
-                    epoch,
-                    phase,
-                    reason,
-                    newReplicas,
-                    conditions,
-                    target,
-                    recovery,
-                    lastRecovery,
-                    failbackSuspended,
-                    lastDrill,
-                    divergences,
-                    restorePoints);
+            return with(copy -> copy.replicas = newReplicas);
         }
 
         public Status withConditions(List<Condition> newConditions) {
-            return new Status(
-                    primary,
-                    epoch,
-                    phase,
-                    reason,
-                    replicas,
-                    newConditions,
-                    target,
-                    recovery,
-                    lastRecovery,
-                    failbackSuspended,
-                    lastDrill,
-                    divergences,
-                    restorePoints);
+            return with(copy -> copy.conditions = newConditions);
         }
 
         public Status withTarget(Optional<ClusterName> newTarget) {
-            return new Status(
-                    primary,
-                    epoch,
-                    phase,
-                    reason,
-                    replicas,
-                    conditions,
-                    newTarget,
-                    recovery,
-                    lastRecovery,
-                    failbackSuspended,
-                    lastDrill,
-                    divergences,
-                    restorePoints);
+            return with(copy -> copy.target = newTarget);
         }
 
         public Status withRestorePoints(Map<String, List<RestorePoint>> newPoints) {
+            return with(copy -> copy.restorePoints = newPoints);
+        }
+
+        private Status with(Consumer<Copy> change) {
+            var copy = new Copy(this);
+            change.accept(copy);
             return new Status(
-                    primary,
-                    epoch,
-                    phase,
-                    reason,
-                    replicas,
-                    conditions,
-                    target,
-                    recovery,
-                    lastRecovery,
-                    failbackSuspended,
+                    copy.primary,
+                    copy.epoch,
+                    copy.phase,
+                    copy.reason,
+                    copy.replicas,
+                    copy.conditions,
+                    copy.target,
+                    copy.recovery,
+                    copy.lastRecovery,
+                    copy.failbackSuspended,
                     lastDrill,
-                    divergences,
-                    newPoints);
+                    copy.divergences,
+                    copy.restorePoints);
+        }
+
+        /** The fields that a copy can change. */
+        private static final class Copy {
+            private Optional<ClusterName> primary;
+            private Epoch epoch;
+            private String phase;
+            private String reason;
+            private List<ReplicaStatus> replicas;
+            private List<Condition> conditions;
+            private Optional<ClusterName> target;
+            private Optional<Recovery> recovery;
+            private Optional<Recovery> lastRecovery;
+            private Optional<ClusterName> failbackSuspended;
+            private List<Divergence.Located> divergences;
+            private Map<String, List<RestorePoint>> restorePoints;
+
+            Copy(Status status) {
+                primary = status.primary;
+                epoch = status.epoch;
+                phase = status.phase;
+                reason = status.reason;
+                replicas = status.replicas;
+                conditions = status.conditions;
+                target = status.target;
+                recovery = status.recovery;
+                lastRecovery = status.lastRecovery;
+                failbackSuspended = status.failbackSuspended;
+                divergences = status.divergences;
+                restorePoints = status.restorePoints;
+            }
         }
     }
 

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The state of a {@link VolumeGroup} that the member's agent reports.
@@ -83,24 +84,11 @@ public record VolumeGroupStatus(
 
     public VolumeGroupStatus withFencing(
             Epoch newEpochSeen, boolean newWritable, Optional<StepDown> newStepDown) {
-        return new VolumeGroupStatus(
-                newEpochSeen,
-                newWritable,
-                generation,
-                cutTime,
-                verified,
-                consistency,
-                claimBytes,
-                sent,
-                receiverPort,
-                message,
-                generationEpoch,
-                newStepDown,
-                witnessPort,
-                lease,
-                host,
-                divergences,
-                retained);
+        return with(copy -> {
+            copy.epochSeen = newEpochSeen;
+            copy.writable = newWritable;
+            copy.stepDown = newStepDown;
+        });
     }
 
     public VolumeGroupStatus withGeneration(
@@ -108,128 +96,90 @@ public record VolumeGroupStatus(
             Generation newGeneration,
             Optional<Instant> newCutTime,
             boolean newVerified) {
-        return new VolumeGroupStatus(
-                epochSeen,
-                writable,
-                newGeneration,
-                newCutTime,
-                newVerified,
-                consistency,
-                claimBytes,
-                sent,
-                receiverPort,
-                message,
-                newGenerationEpoch,
-                stepDown,
-                witnessPort,
-                lease,
-                host,
-                divergences,
-                retained);
+        return with(copy -> {
+            copy.generation = newGeneration;
+            copy.cutTime = newCutTime;
+            copy.verified = newVerified;
+            copy.generationEpoch = newGenerationEpoch;
+        });
     }
 
     public VolumeGroupStatus withTransfers(int newReceiverPort, List<TargetProgress> newSent) {
-        return new VolumeGroupStatus(
-                epochSeen,
-                writable,
-                generation,
-                cutTime,
-                verified,
-                consistency,
-                claimBytes,
-                newSent,
-                newReceiverPort,
-                message,
-                generationEpoch,
-                stepDown,
-                witnessPort,
-                lease,
-                host,
-                divergences,
-                retained);
+        return with(copy -> {
+            copy.sent = newSent;
+            copy.receiverPort = newReceiverPort;
+        });
     }
 
     public VolumeGroupStatus withMessage(String newMessage) {
-        return new VolumeGroupStatus(
-                epochSeen,
-                writable,
-                generation,
-                cutTime,
-                verified,
-                consistency,
-                claimBytes,
-                sent,
-                receiverPort,
-                newMessage,
-                generationEpoch,
-                stepDown,
-                witnessPort,
-                lease,
-                host,
-                divergences,
-                retained);
+        return with(copy -> copy.message = newMessage);
     }
 
     public VolumeGroupStatus withWitnessPort(int newWitnessPort) {
-        return new VolumeGroupStatus(
-                epochSeen,
-                writable,
-                generation,
-                cutTime,
-                verified,
-                consistency,
-                claimBytes,
-                sent,
-                receiverPort,
-                message,
-                generationEpoch,
-                stepDown,
-                newWitnessPort,
-                lease,
-                host,
-                divergences,
-                retained);
+        return with(copy -> copy.witnessPort = newWitnessPort);
     }
 
     public VolumeGroupStatus withLease(LeaseStatus newLease) {
+        return with(copy -> copy.lease = newLease);
+    }
+
+    public VolumeGroupStatus withHost(VolumeGroupHost newHost) {
+        return with(copy -> copy.host = newHost);
+    }
+
+    private VolumeGroupStatus with(Consumer<Copy> change) {
+        var copy = new Copy(this);
+        change.accept(copy);
         return new VolumeGroupStatus(
-                epochSeen,
-                writable,
-                generation,
-                cutTime,
-                verified,
+                copy.epochSeen,
+                copy.writable,
+                copy.generation,
+                copy.cutTime,
+                copy.verified,
                 consistency,
                 claimBytes,
-                sent,
-                receiverPort,
-                message,
-                generationEpoch,
-                stepDown,
-                witnessPort,
-                newLease,
-                host,
+                copy.sent,
+                copy.receiverPort,
+                copy.message,
+                copy.generationEpoch,
+                copy.stepDown,
+                copy.witnessPort,
+                copy.lease,
+                copy.host,
                 divergences,
                 retained);
     }
 
-    public VolumeGroupStatus withHost(VolumeGroupHost newHost) {
-        return new VolumeGroupStatus(
-                epochSeen,
-                writable,
-                generation,
-                cutTime,
-                verified,
-                consistency,
-                claimBytes,
-                sent,
-                receiverPort,
-                message,
-                generationEpoch,
-                stepDown,
-                witnessPort,
-                lease,
-                newHost,
-                divergences,
-                retained);
+    /** The fields that a copy can change. */
+    private static final class Copy {
+        private Epoch epochSeen;
+        private boolean writable;
+        private Generation generation;
+        private Optional<Instant> cutTime;
+        private boolean verified;
+        private List<TargetProgress> sent;
+        private int receiverPort;
+        private String message;
+        private Epoch generationEpoch;
+        private Optional<StepDown> stepDown;
+        private int witnessPort;
+        private LeaseStatus lease;
+        private VolumeGroupHost host;
+
+        Copy(VolumeGroupStatus status) {
+            epochSeen = status.epochSeen;
+            writable = status.writable;
+            generation = status.generation;
+            cutTime = status.cutTime;
+            verified = status.verified;
+            sent = status.sent;
+            receiverPort = status.receiverPort;
+            message = status.message;
+            generationEpoch = status.generationEpoch;
+            stepDown = status.stepDown;
+            witnessPort = status.witnessPort;
+            lease = status.lease;
+            host = status.host;
+        }
     }
 }
