@@ -71,7 +71,7 @@ class VolumeClaimsIT {
                 control().run("apply", "-f", MANIFESTS + "three-pods.yaml");
                 awaitProtected("ring", "alpha", 3);
                 List<String> original = describePods("alpha");
-                assertThat(original.get(2)).startsWith("ring-2\nring-2\n1000:2000 ");
+                assertThat(original.get(2)).startsWith("ring-2\nring-2\n1000:2000 671");
                 growAndRelocate(original);
                 scaleUpAndDownInGamma();
                 failOverToAlpha();

@@ -96,11 +96,23 @@ class VolumeFailoverIT {
         Instant faultTime = Instant.now();
         fault.inject(federation, lost);
         try {
-            System.out.println(fault + ": " + postgres.awaitRecovery(faultTime));
+            ProtectedPostgres.Recovery recovery = postgres.awaitRecovery(faultTime);
+            Duration detection = Duration.between(faultTime, lostSince(lost));
+            System.out.println(fault + ": detected after " + detection + ", " + recovery);
         } finally {
             fault.repair(federation, lost);
         }
         postgres.awaitReturnOf(lost);
+    }
+
+    /** Returns the time at which a lost member stopped serving, rounded down to a second. */
+    private Instant lostSince(String member) {
+        return Instant.parse(
+                federation
+                        .control()
+                        .field(
+                                "membercluster/" + member,
+                                "{.status.conditions[?(@.type=='Serving')].lastTransitionTime}"));
     }
 
     @Order(2)

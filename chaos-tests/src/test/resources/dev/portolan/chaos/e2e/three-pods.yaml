@@ -33,7 +33,8 @@ spec:
             - -ec
             - |
               [ ! -e /data/locked ] || touch /data/restored-while-locked
-              [ -e /data/name ] || { hostname >/dev/raw; hostname >/data/name; chown 1000 /data/name; }
+              # The kubelet adds 660 at every mount, for fsGroup. A mode without those bits would change with a restart.
+              [ -e /data/name ] || { hostname >/dev/raw; hostname >/data/name; chown 1000 /data/name; chmod 671 /data/name; }
               exec sleep 9999
           volumeMounts: [{name: data, mountPath: /data}]
           volumeDevices: [{name: raw, devicePath: /dev/raw}]
