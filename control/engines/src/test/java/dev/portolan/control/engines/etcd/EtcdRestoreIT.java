@@ -160,6 +160,7 @@ class EtcdRestoreIT {
     }
 
     @Test
+    @Tag("long")
     void runningNodeNeitherRefillsAnEmptiedPrefixNorAdoptsItsNextState() throws Exception {
         ControlNode node = bed.start("a");
         write(node, "kept", "1");
