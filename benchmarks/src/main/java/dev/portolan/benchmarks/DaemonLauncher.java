@@ -44,7 +44,7 @@ public record DaemonLauncher(Path directory, String node) {
         return start(
                 0,
                 "control: {engine: etcd, etcd: {endpoints: %s}}\n%s"
-                        .formatted(Json.tree(endpoints), moreSettings));
+                        .formatted(Json.mapper().valueToTree(endpoints).toString(), moreSettings));
     }
 
     private ChildProcess start(int apiPort, String engineSettings) throws IOException {
