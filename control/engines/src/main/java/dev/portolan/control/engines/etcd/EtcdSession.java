@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
  * the threads that wait on them. Thread-safe.
  */
 final class EtcdSession {
-    /** How often a waiter checks whether its connection has failed. */
+    /** The interval at which a waiter checks whether its connection has failed. */
     private static final Duration FAILURE_CHECK_INTERVAL = Duration.ofMillis(100);
 
     private final ReentrantLock lock = new ReentrantLock();
