@@ -196,7 +196,7 @@ final class LabFederation implements AutoCloseable {
         return Files.exists(Path.of("/run/netns", LabLayout.NAME));
     }
 
-    private LabKubectl kubectl(Path kubeconfig) {
+    LabKubectl kubectl(Path kubeconfig) {
         return new LabKubectl(
                 inLabNetwork(
                         LabLayout.HOME.resolve("kubectl").toString(),

@@ -1,0 +1,176 @@
+package dev.portolan.chaos.e2e;
+
+import static dev.portolan.chaos.e2e.LabFederation.eventually;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.model.fixture.ExternalPrograms;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A control cluster that the real Helm installs on alpha, under the restricted Pod Security
+ * Standard. The commands are those of {@code docs/guides/production.md}.
+ */
+final class HelmRelease implements AutoCloseable {
+    /** The address of the load balancer, which is that of alpha's node. */
+    static final String ADDRESS = "172.31.240.11";
+
+    private static final String NAMESPACE = "portolan";
+    private static final String VALUES =
+            """
+            names: [%s]
+            service: {type: LoadBalancer}
+            lameduckSeconds: 5
+            # The optimising compiler would take the clusters' CPU time.
+            javaOptions: -XX:TieredStopAtLevel=1
+            """
+                    .formatted(ADDRESS);
+
+    private final LabFederation lab;
+    private final LabKubectl host;
+    private final Path directory;
+    private final String workload;
+
+    /** Creates the namespace, the keys and the values file. */
+    HelmRelease(LabFederation lab, Path directory, String workload, String engineValues)
+            throws IOException {
+        this.lab = lab;
+        this.host = lab.member("alpha").in(NAMESPACE);
+        this.directory = directory;
+        this.workload = workload;
+        Files.writeString(directory.resolve("values.yaml"), VALUES + engineValues);
+        lab.portolan(
+                        "init",
+                        "--data-dir=" + directory.resolve("federation"),
+                        "--server=https://" + ADDRESS + ":8443")
+                .success();
+        host.run("create", "namespace", NAMESPACE);
+        host.run("label", "namespace", NAMESPACE, "pod-security.kubernetes.io/enforce=restricted");
+        host.run("create", "secret", "generic", "portolan-pki", "--from-file=" + pki());
+    }
+
+    /** Returns kubectl for the release's namespace in alpha. */
+    LabKubectl host() {
+        return host;
+    }
+
+    /** Returns kubectl for the federation, through the load balancer. */
+    LabKubectl control() {
+        return lab.kubectl(kubeconfig());
+    }
+
+    Path pki() {
+        return directory.resolve("federation/pki");
+    }
+
+    private Path kubeconfig() {
+        return directory.resolve("federation/admin.kubeconfig");
+    }
+
+    /** Runs the command line against this federation, and returns its output. */
+    String portolan(String... arguments) {
+        return lab.portolan(
+                        Stream.concat(
+                                        Stream.of(arguments),
+                                        Stream.of("--kubeconfig=" + kubeconfig()))
+                                .toArray(String[]::new))
+                .success();
+    }
+
+    /** Installs the chart, and does the work of a load balancer controller. Does not wait. */
+    void install(String... options) {
+        applyChart("install", options).success();
+        host.run(
+                "patch",
+                "service/portolan",
+                "--subresource=status",
+                "--type=merge",
+                "--patch={\"status\": {\"loadBalancer\": {\"ingress\": [{\"ip\": \""
+                        + ADDRESS
+                        + "\"}]}}}");
+    }
+
+    CommandResult upgrade(String... options) {
+        return applyChart("upgrade", options);
+    }
+
+    private CommandResult applyChart(String verb, String... options) {
+        List<String> arguments =
+                new ArrayList<>(
+                        List.of(
+                                verb,
+                                "portolan",
+                                chart("portolan"),
+                                "--namespace=" + NAMESPACE,
+                                "--values=" + directory.resolve("values.yaml")));
+        arguments.addAll(List.of(options));
+        return helm("alpha", arguments.toArray(String[]::new));
+    }
+
+    static String chart(String name) {
+        return LabFederation.ROOT.resolve("deploy/helm").resolve(name).toString();
+    }
+
+    CommandResult helm(String cluster, String... arguments) {
+        List<String> command =
+                lab.inLabNetwork(
+                        ExternalPrograms.require("helm").toString(),
+                        "--kubeconfig=" + lab.memberKubeconfig(cluster));
+        command.addAll(List.of(arguments));
+        return CommandResult.run(command, "");
+    }
+
+    /** Waits until exactly this many pods exist, all up to date and ready. */
+    void awaitPods(int count) {
+        CommandResult rollout = host.attempt("rollout", "status", workload, "--timeout=6m");
+        assertThat(rollout.exitCode()).as(this::describe).isZero();
+        eventually(() ->
+                assertThat(host.get("pods").items("items"))
+                        .as(this::describe)
+                        .hasSize(count)
+                        .allSatisfy(pod ->
+                                assertThat(pod.at("/status/containerStatuses/0/ready").asBoolean())
+                                        .isTrue()));
+    }
+
+    /** Sends a backup to the pod that {@code restore=true} starts. */
+    void sendBackup(Path file) {
+        eventually(() ->
+                assertThat(host.field("pods", "{.items[*].status.initContainerStatuses[0].state}"))
+                        .contains("running"));
+        List<String> command =
+                new ArrayList<>(List.of("sh", "-c", "exec \"$@\" <\"$0\"", file.toString()));
+        command.addAll(host.prefix());
+        command.addAll(List.of("attach", "-i", workload, "-c", "restore"));
+        CommandResult.run(command, "").success();
+    }
+
+    /** Removes the release and its volume claims, and waits until the pods are gone. */
+    void uninstall() {
+        helm("alpha", "uninstall", "portolan", "--namespace=" + NAMESPACE).success();
+        host.run("delete", "pvc", "--all", "--timeout=2m");
+        eventually(() -> assertThat(host.get("pods").items("items")).isEmpty());
+    }
+
+    private String describe() {
+        return host.run("get", "pods,events")
+                + host.attempt(
+                                "logs",
+                                "--selector=app.kubernetes.io/name=portolan",
+                                "--all-containers",
+                                "--prefix",
+                                "--tail=30")
+                        .out();
+    }
+
+    @Override
+    public void close() {
+        host.run("delete", "namespace", NAMESPACE, "--timeout=3m");
+    }
+}
