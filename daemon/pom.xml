@@ -62,6 +62,22 @@
       <groupId>dev.portolan</groupId>
       <artifactId>portolan-control-engines</artifactId>
     </dependency>
+    <!-- The scope keeps the Atomix engine's libraries off the class path. AtomixLoader reads them from lib/atomix. -->
+    <dependency>
+      <groupId>io.atomix</groupId>
+      <artifactId>atomix-raft</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.atomix</groupId>
+      <artifactId>atomix-cluster</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.esotericsoftware</groupId>
+      <artifactId>kryo</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>dev.portolan</groupId>
       <artifactId>portolan-members</artifactId>
@@ -209,6 +225,17 @@
               <overWriteSnapshots>true</overWriteSnapshots>
               <overWriteIfNewer>true</overWriteIfNewer>
               <useBaseVersion>true</useBaseVersion>
+            </configuration>
+          </execution>
+          <execution>
+            <id>atomix-libraries</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>provided</includeScope>
+              <outputDirectory>${project.build.directory}/lib/atomix</outputDirectory>
             </configuration>
           </execution>
         </executions>
