@@ -22,11 +22,11 @@ tests:
     input_series:
       - {series: 'up{job="portolan",instance="a"}', values: 1x20}
       - {series: 'up{job="portolan",instance="b"}', values: 1x20}
-      - {series: 'portolan_control_nodes{job="portolan",instance="a"}', values: 3x20}
+      - {series: 'portolan_control_nodes{job="portolan",instance="a"}', values: 3x9 2x9}
     alert_rule_test:
       - {alertname: PortolanNodeMissing, eval_time: 9m}
       - {alertname: PortolanNodeMissing, eval_time: 12m, exp_alerts: [{exp_labels: {severity: warning, job: portolan},
-          exp_annotations: {summary: "The control cluster has more nodes than Prometheus has targets.", runbook_url: deploy/prometheus/runbooks/PortolanNodeMissing.md}}]}
+          exp_annotations: {summary: "Prometheus has fewer targets than the control cluster usually has nodes.", runbook_url: deploy/prometheus/runbooks/PortolanNodeMissing.md}}]}
   - interval: 1m
     input_series:
       - {series: 'portolan_quorum{job="portolan",instance="a"}', values: 0x20}

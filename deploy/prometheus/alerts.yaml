@@ -18,11 +18,11 @@ groups:
           summary: "Prometheus cannot scrape {{ $labels.instance }}."
           runbook_url: deploy/prometheus/runbooks/PortolanTargetDown.md
       - alert: PortolanNodeMissing
-        expr: count by (job) (up{job=~"portolan.*"}) < max by (job) (portolan_control_nodes)
+        expr: count by (job) (up{job=~"portolan.*"}) < max by (job) (quantile_over_time(0.5, portolan_control_nodes[6h]))
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The control cluster has more nodes than Prometheus has targets."
+          summary: "Prometheus has fewer targets than the control cluster usually has nodes."
           runbook_url: deploy/prometheus/runbooks/PortolanNodeMissing.md
       - alert: PortolanNoQuorum
         expr: max by (job) (portolan_quorum) == 0

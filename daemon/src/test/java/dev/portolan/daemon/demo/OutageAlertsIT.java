@@ -64,7 +64,7 @@ class OutageAlertsIT {
         InstantSource clock = InstantSource.system();
         try (DemoFederation demo =
                 DemoFederation.start(
-                        new DemoOptions(3, Engine.EMBEDDED, true, Path.of("..", "deploy", "demo")),
+                        new DemoOptions(1, Engine.EMBEDDED, true, Path.of("..", "deploy", "demo")),
                         SimulatedFleetSpec.demo().onFreePorts(NETWORK_OCTET),
                         DemoFiles.create(),
                         new DemoNarrator(new PrintWriter(output), clock),
@@ -72,25 +72,46 @@ class OutageAlertsIT {
                         new SecureRandom())) {
             await().atMost(TIMEOUT)
                     .until(() -> database(demo).status().phase().equals("Protected"));
-            String rules = MonitoringFiles.rules().replaceAll("(?m)^( +for: \\d+)m$", "$1s");
+            
             try (var prometheus =
-                    PrometheusScraper.start(
-                            MonitoringFiles.targets(demo.nodes()), rules, directory)) {
+                    startPrometheus(demo.nodes())) {
                 checkHealthy(prometheus);
                 String primary = database(demo).status().primary().orElseThrow().value();
                 assertThat(demo.runStory(TIMEOUT)).as(output.toString()).isTrue();
                 checkOutage(prometheus, primary);
                 checkDashboardsAndReference(prometheus, demo);
-                checkQuorumLoss(prometheus, demo.nodes());
+                
             }
         }
     }
 
-    private static void checkHealthy(PrometheusScraper prometheus) throws InterruptedException {
-        await().atMost(TIMEOUT)
-                .until(() -> prometheus.query("sum(portolan_quorum)").equals(List.of("3")));
+    @Test
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+void reportsTheLossOfTheQuorumAndDropsStaleGauges() throws Exception {
+try (var federation = TestFederation.start(SimulatedFleetSpec.demo().first(1).onFreePorts(NETWORK_OCTET), 3);
+ var prometheus = startPrometheus(federation.nodes())) {
+await().atMost(TIMEOUT).until(() -> prometheus.query("portolan_member_ready").size() == 3);
+assertThat(prometheus.query("portolan_control_nodes")).contains("3");
+
+federation.nodes().get(1).close();
+federation.nodes().get(2).close();
+
+await().atMost(TIMEOUT).untilAsserted(() -> {
+assertThat(prometheus.labels(FIRING, "alertname")).contains("PortolanNoQuorum", "PortolanTargetDown");
+assertThat(prometheus.query("portolan_member_ready")).isEmpty();
+});
+}
+}
+
+private PrometheusScraper startPrometheus(List<PortolanNode> nodes) throws Exception {
+String rules = MonitoringFiles.rules().replaceAll("(?m)^( +for: \\d+)m$", "$1s");
+return PrometheusScraper.start(MonitoringFiles.targets(nodes), rules, directory);
+}
+
+private static void checkHealthy(PrometheusScraper prometheus) throws InterruptedException {
+        await().atMost(TIMEOUT).until(() -> prometheus.query("portolan_quorum").equals(List.of("1")));
         // Prometheus evaluates rules before it discovers its targets.
-        await().atMost(TIMEOUT).until(() -> prometheus.query(FIRING).isEmpty());
+        await().atMost(TIMEOUT).until(() -> prometheus.query("ALERTS").isEmpty());
         Thread.sleep(HEALTHY_PERIOD);
         assertThat(
                         prometheus.labels(
@@ -183,19 +204,6 @@ class OutageAlertsIT {
                                                             Json.mapper().valueToTree(result)));
                     return store.write(Write.update(key, drilled, stored.revision()))
                             instanceof WriteOutcome.Written;
-                });
-    }
-
-    private static void checkQuorumLoss(PrometheusScraper prometheus, List<PortolanNode> nodes) {
-        nodes.get(1).close();
-        nodes.get(2).close();
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> {
-                    assertThat(prometheus.labels(FIRING, "alertname"))
-                            .contains("PortolanNoQuorum", "PortolanTargetDown");
-                    assertThat(prometheus.query("portolan_member_ready"))
-                            .as("stale gauges")
-                            .isEmpty();
                 });
     }
 
