@@ -29,6 +29,11 @@ final class CertificateMetrics {
         config.control()
                 .tls()
                 .ifPresent(tls -> register(registry, "control.tls", tls.certificate()));
+        config.control()
+                .etcd()
+                .flatMap(PortolanConfig.Etcd::tls)
+                .flatMap(PortolanConfig.EtcdTls::certificate)
+                .ifPresent(file -> register(registry, "control.etcd.tls", file));
     }
 
     private static void register(MeterRegistry registry, String setting, Path file) {

@@ -164,10 +164,7 @@ class OutageAlertsIT {
         recordDrill(demo);
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> {
-                    
-                    assertThat(
-                                    MonitoringFiles.queriesWithoutData(
-                                            prometheus, "recovery"))
+                    assertThat(MonitoringFiles.queriesWithoutData(prometheus, "recovery"))
                             .isEmpty();
                 });
         var expected = new TreeMap<>(MonitoringFiles.documented());
