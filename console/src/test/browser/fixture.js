@@ -24,6 +24,8 @@ afterEach(() => assert.deepEqual(violations.splice(0), []));
 
 export const apply = (manifest) => console.log(`@apply ${JSON.stringify(manifest)}`);
 
+export const addMembers = (items) => console.log(`@members ${JSON.stringify({ items })}`);
+
 export const fault = (command) => console.log(`@fault ${command}`);
 
 /** Runs `portolan console` for a user. `link()` returns the link that it printed, and then asks for new ones. */

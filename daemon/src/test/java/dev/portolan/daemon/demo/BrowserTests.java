@@ -10,9 +10,13 @@ import dev.portolan.daemon.Portolan;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.KubectlApply;
 import dev.portolan.daemon.node.PortolanNode;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Write;
+import dev.portolan.model.resource.WriteOutcome;
 import dev.portolan.simulator.SimulatedFleet;
 
 import java.io.BufferedReader;
@@ -22,7 +26,7 @@ import java.util.Map;
 
 /**
  * Runs a file of the console's browser tests against a federation. The tests change the federation
- * by printing {@code @apply MANIFEST} or {@code @fault COMMAND}.
+ * by printing {@code @apply MANIFEST}, {@code @members LIST} or {@code @fault COMMAND}.
  */
 record BrowserTests(PortolanNode node, ControlClient client, SimulatedFleet fleet) {
     static void requirePrograms() {
@@ -60,12 +64,25 @@ record BrowserTests(PortolanNode node, ControlClient client, SimulatedFleet flee
         switch (words[0]) {
             case "@apply" ->
                     new KubectlApply(client).apply(Document.parse(words[1].getBytes(UTF_8)));
+            case "@members" -> storeMembers(Document.parse(words[1].getBytes(UTF_8)));
             case "@fault" -> assertThat(new FaultConsole(fleet).execute(words[1])).endsWith("done");
             default -> {
                 return false;
             }
         }
         return true;
+    }
+
+    /** Stores many members with their status in one write, which the API cannot do. */
+    private void storeMembers(Document list) {
+        List<Write> writes =
+                list.items("items").stream()
+                        .map(item -> Document.wrap(item.deepCopy()))
+                        .<Write>map(member ->
+                                Write.create(
+                                        MemberCluster.key(new ClusterName(member.name())), member))
+                        .toList();
+        assertThat(node.control().store().write(writes)).isInstanceOf(WriteOutcome.Written.class);
     }
 
     private ObjectNode settings(Map<String, Path> kubeconfigs) {
