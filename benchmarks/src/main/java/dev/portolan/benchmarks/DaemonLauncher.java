@@ -86,6 +86,12 @@ public record DaemonLauncher(Path directory, String node) {
         var _ = ToolOutput.of(command);
     }
 
+    /** Removes what another suite's {@link #createClassArchive} left. A release has no archive. */
+    public static void deleteClassArchives() throws IOException {
+        Files.deleteIfExists(Path.of("daemon/target/portolan.aot"));
+        Files.deleteIfExists(Path.of("daemon/target/portolan-dns.aot"));
+    }
+
     /** Returns the file that the node writes once its API serves. */
     public Path kubeconfig() {
         return directory.resolve(node, "admin.kubeconfig");

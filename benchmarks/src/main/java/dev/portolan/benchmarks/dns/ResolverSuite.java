@@ -54,9 +54,7 @@ public final class ResolverSuite implements BenchmarkSuite {
 
     @Override
     public void run(boolean quick, Consumer<ResultRow> rows) throws IOException {
-        if (!quick) {
-            DaemonLauncher.createClassArchive("--resolver");
-        }
+        DaemonLauncher.deleteClassArchives();
         try (var scratch = ScratchDirectory.create("portolan-resolver-")) {
             Path directory = scratch.path();
             Files.writeString(
@@ -76,7 +74,6 @@ public final class ResolverSuite implements BenchmarkSuite {
                                     upstream,
                                     "env",
                                     "PORTOLAN_BUILD=never",
-                                    "PORTOLAN_ARCHIVE=never",
                                     "./portolan",
                                     "dns")) {
                 DnsServerProcess.pinLoadGenerator();

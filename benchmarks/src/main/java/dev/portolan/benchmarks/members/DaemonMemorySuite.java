@@ -1,6 +1,7 @@
 package dev.portolan.benchmarks.members;
 
 import dev.portolan.benchmarks.BenchmarkSuite;
+import dev.portolan.benchmarks.DaemonLauncher;
 import dev.portolan.benchmarks.ResidentMemory;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.benchmarks.ScratchDirectory;
@@ -25,6 +26,7 @@ public final class DaemonMemorySuite implements BenchmarkSuite {
 
     @Override
     public void run(boolean quick, Consumer<ResultRow> rows) throws Exception {
+        DaemonLauncher.deleteClassArchives();
         int workloads = quick ? 100 : 1_000;
         try (var directory = ScratchDirectory.create("portolan-bench-memory");
                 var members = new SimulatedMembers(MEMBERS, directory.path());

@@ -16,8 +16,8 @@ import java.time.Duration;
 public final class OldGenerationLimiter {
     private static final Logger LOG = LoggerFactory.getLogger(OldGenerationLimiter.class);
     private static final String SERIAL_OLD_GENERATION = "Tenured Gen";
-    private static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
-    private static final long MIN_GROWTH_BYTES = 20L << 20;
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
+    private static final long MIN_GROWTH_BYTES = 16L << 20;
 
     private OldGenerationLimiter() {}
 
