@@ -105,11 +105,9 @@ final class LogSynchronizer {
         } else if (!EtcdIdentity.read(etcd, keys)
                 .orElseThrow(() -> EtcdException.damaged(keys.identity(), "is missing"))
                 .equals(identity)) {
-            throw new IllegalStateException(
-                    "the etcd prefix "
-                            + keys.prefix()
-                            + " was emptied and set up again while this node ran: restart the node"
-                            + " to use the new state");
+            // This node may hold the last copy of the state, and keeps answering DNS from it.
+throw new EtcdException(EtcdException.Kind.UNUSABLE,
+"the etcd prefix " + keys.prefix() + " was emptied and set up again while this node ran: restore etcd, or restart the node to use the new state", null);
         }
     }
 

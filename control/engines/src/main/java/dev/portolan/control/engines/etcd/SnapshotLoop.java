@@ -41,7 +41,10 @@ final class SnapshotLoop implements AutoCloseable {
     /** The index that a requested snapshot must include; 0 for none. */
     private final AtomicLong requestedIndex = new AtomicLong();
 
-    private volatile boolean closed;
+    /** The segment of this node's last attempt at a snapshot. Owned by the thread. */
+private long attemptedSegment;
+
+private volatile boolean closed;
 
     SnapshotLoop(
             EtcdSession session,
@@ -116,16 +119,12 @@ final class SnapshotLoop implements AutoCloseable {
         EtcdPosition position = candidate.position();
         long requested =
                 requestedIndex.getAndUpdate(index -> index <= position.index() ? 0 : index);
-        long logBytes =
-                (position.segment() - previous.manifest().position().segment())
-                        * EtcdPosition.SEGMENT_BYTES;
-        boolean isDue =
-                requested > 0
-                        || logBytes >= Math.max(MIN_LOG_BYTES, previous.manifest().stateBytes());
+boolean isDue = requested > 0 || isDue(position.segment(), previous.manifest().position().segment(), attemptedSegment, previous.manifest().stateBytes());
         if (!isDue || position.index() <= previous.manifest().index()) {
             return;
         }
-        OptionalLong revision = snapshots.replace(previous, position, candidate.state());
+        attemptedSegment = position.segment();
+OptionalLong revision = snapshots.replace(previous, position, candidate.state());
         if (revision.isPresent()) {
             boolean compacted = compactIfDedicated(etcd, revision.getAsLong());
             LOG.info(
@@ -136,7 +135,17 @@ final class SnapshotLoop implements AutoCloseable {
         }
     }
 
-    private boolean compactIfDedicated(EtcdConnection etcd, long revision) {
+    /**
+ * Returns true if the log has grown by the size of the state since the last snapshot or attempt. A failed attempt leaves up to that size in etcd, so retrying at every segment would fill the quota.
+ *
+ * @param attempted ignored if it lies ahead, as it does after etcd was restored
+ */
+static boolean isDue(long segment, long stored, long attempted, long stateBytes) {
+long since = attempted <= segment ? Math.max(stored, attempted) : stored;
+return (segment - since) * EtcdPosition.SEGMENT_BYTES >= Math.max(MIN_LOG_BYTES, stateBytes);
+}
+
+private boolean compactIfDedicated(EtcdConnection etcd, long revision) {
         try {
             if (etcd.firstKey(EtcdKeys.UNBOUNDED, keys.root()).isPresent()
                     || etcd.firstKey(EtcdKeys.endOf(keys.root()), EtcdKeys.UNBOUNDED).isPresent()) {

@@ -178,11 +178,8 @@ class EtcdRestoreIT {
         EtcdBackups.restore(backup, Duration.ZERO, bed.etcd.options());
 
         eventually(() ->
-                assertThat(bed.fatalErrors)
-                        .singleElement()
-                        .asString()
-                        .contains("restart the node"));
-        bed.fatalErrors.clear();
+                assertFails(() -> read(node, "kept"), Reason.UNAVAILABLE, "restart the node"));
+assertThat(node.store().get(configMapKey("kept"), ReadConsistency.LOCAL)).isPresent();
         assertJumpedPast(backup.state().revision(), bed.start("b"));
     }
 

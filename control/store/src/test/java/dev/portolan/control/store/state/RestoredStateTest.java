@@ -85,6 +85,17 @@ class RestoredStateTest {
     }
 
     @Test
+    void laterRestoreOfTheSameBackupPassesTheTermsOfTheFirst() {
+        FederationState backup = FederationState.empty();
+        long electionsSinceTheFirst = 10;
+
+        Term first = RestoredState.from(backup, Duration.ofMinutes(1)).term();
+        Term second = RestoredState.from(backup, Duration.ofMinutes(2)).term();
+
+        assertThat(second.value()).isGreaterThan(first.value() + electionsSinceTheFirst);
+    }
+
+    @Test
     void revisionsBeforeRestoreAreExpired() {
         FederationState backup = randomState(STEPS, new Random(1));
         FederationState restored = RestoredState.from(backup, Duration.ZERO);
