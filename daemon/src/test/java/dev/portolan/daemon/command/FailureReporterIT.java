@@ -138,7 +138,7 @@ class FailureReporterIT {
 
             assertThat(new String(process.getErrorStream().readAllBytes(), UTF_8))
                     .startsWith("error: cannot connect to")
-                    .contains("certificate")
+                    .contains("certification path")
                     .endsWith("Nothing was changed.\n")
                     .hasLineCount(2);
             assertThat(process.waitFor()).isOne();
