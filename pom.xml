@@ -146,6 +146,7 @@
     <ortools.version>9.15.6755</ortools.version>
 
     <!-- Tools -->
+    <cyclonedx.version>2.9.3</cyclonedx.version>
     <error-prone.version>2.52.0</error-prone.version>
     <google-java-format.version>2.0.0</google-java-format.version>
     <google-java-format.guava.version>33.8.0-jre</google-java-format.guava.version>

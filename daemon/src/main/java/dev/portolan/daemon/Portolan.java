@@ -87,7 +87,11 @@ public final class Portolan {
             // Prepare UDP socket support in parallel with argument parsing.
             Thread.ofPlatform().daemon().name("sockets").start(UdpSocket::warmUp);
         }
-        int exitCode = commandLine(commandsToLoad(arguments)).execute(arguments);
+        var failures = new FailureReporter();
+        int exitCode =
+                commandLine(commandsToLoad(arguments), failures)
+                        .setExecutionStrategy(failures::executeWithoutLog)
+                        .execute(arguments);
         if (exitCode == ExitCode.SUCCESS.value() && System.out.checkError()) {
             System.err.println("error: cannot write to standard output");
             exitCode = ExitCode.OUTPUT_LOST.value();
@@ -109,7 +113,7 @@ public final class Portolan {
 
     /** Returns the command line with all subcommands. It prints failures without a stack trace. */
     public static CommandLine commandLine() {
-        return commandLine(COMMANDS);
+        return commandLine(COMMANDS, new FailureReporter());
     }
 
     /**
@@ -120,9 +124,8 @@ public final class Portolan {
         return isDnsCommand(arguments) ? List.of(DnsCommand.class) : COMMANDS;
     }
 
-    private static CommandLine commandLine(List<Class<?>> commands) {
+    private static CommandLine commandLine(List<Class<?>> commands, FailureReporter failures) {
         CommandLine commandLine = new CommandLine(new Portolan());
-        var failures = new FailureReporter();
         commandLine.addMixin("failures", failures);
         commands.forEach(commandLine::addSubcommand);
         commandLine.registerConverter(ClusterName.class, Portolan::parseClusterName);

@@ -29,7 +29,7 @@ public final class FailureReporter implements IExecutionStrategy {
     @Option(
             names = "--stack-trace",
             scope = ScopeType.INHERIT,
-            description = "Prints the stack trace of a failure.")
+            description = "Prints the stack trace of a failure, and the log.")
     private boolean stackTrace;
 
     @Override
@@ -45,6 +45,20 @@ public final class FailureReporter implements IExecutionStrategy {
             command.getOut().flush();
             command.getErr().flush();
         }
+    }
+
+    /**
+     * Like {@link #execute}, but turns the log off for a command that prints a result, because
+     * libraries log stack traces for failures that the command reports itself. Affects the whole
+     * process, and works only before the first logger is created.
+     */
+    public int executeWithoutLog(ParseResult parsed) {
+        if (!stackTrace
+                && parsed.asCommandLineList().getLast().getCommandSpec().findOption("--output")
+                        != null) {
+            System.getProperties().putIfAbsent("portolan.log.level", "OFF");
+        }
+        return execute(parsed);
     }
 
     private ExitCode report(Throwable failure, CommandLine command) {

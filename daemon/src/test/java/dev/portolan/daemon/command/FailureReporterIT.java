@@ -145,6 +145,28 @@ class FailureReporterIT {
         }
     }
 
+    /** Vert.x logs this failure with a stack trace. */
+    @Test
+    void aServerThatDoesNotSpeakGrpcGivesOnlyTheMessage() throws Exception {
+        try (var proxy =
+                new ResponseDroppingProxy(
+                        directory.resolve("down"),
+                        closedPort,
+                        ResponseDroppingProxy.Writes.DELIVERED)) {
+            Process process =
+                    start(
+                            "nodes --kubeconfig "
+                                    + proxy.kubeconfig()
+                                    + " --grpc-port "
+                                    + proxy.port());
+
+            assertThat(new String(process.getErrorStream().readAllBytes(), UTF_8))
+                    .startsWith("error: ")
+                    .hasLineCount(1);
+            assertThat(process.waitFor()).isOne();
+        }
+    }
+
     @Test
     void aClosedPipeHasItsOwnExitCode() throws Exception {
         Process process = start("completion"); // The script is larger than a pipe's buffer.

@@ -82,6 +82,10 @@ final class ResponseDroppingProxy implements AutoCloseable {
         kubeconfig = Files.writeString(original.resolveSibling("proxy-" + port), config.toString());
     }
 
+    int port() {
+        return port;
+    }
+
     Path kubeconfig() {
         return kubeconfig;
     }

@@ -26,7 +26,7 @@ final class CliReference {
                 [gRPC API](grpc.md) in its JSON form. For `join --dry-run` and `join-token`, the result is input for `kubectl apply -f`.
 
                 ## Exit codes
-                An error is a message on standard error. Add `--stack-trace` for a bug report.
+                An error is a message on standard error. Add `--stack-trace` for a bug report. Only the log of a server has stack traces without it.
                 After a timeout or a lost connection, a command that changes a cluster says whether it may have done so.
                 A signal ends a command with 128 plus its number, and does not undo what the command has sent.
                 """);

@@ -1,0 +1,46 @@
+# Builds Portolan and runs its tests. The end-to-end tests are left to .ci/run, because the lab needs cgroup v1.
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_call:
+
+permissions:
+  contents: read
+
+jobs:
+  verify:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    container:
+      # The tests expect Debian 12's programs. Some mount file systems and create network namespaces.
+      image: debian:12
+      options: --privileged --init
+    env:
+      REQUIRE_TEST_PROGRAMS: "1"
+    steps:
+      - name: Install the build tools
+        run: apt-get -qq update && apt-get -qq -y --no-install-recommends install bzip2 ca-certificates curl git maven
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "25"
+          cache: maven
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - name: Install the programs that tests run
+        run: scripts/ci-prerequisites
+      - name: Test
+        run: mvn -B -ntp verify -Pfull -DexcludedGroups=long
+      - name: Keep the test reports
+        if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-reports
+          path: "**/target/*-reports"
