@@ -106,8 +106,13 @@ final class LogSynchronizer {
                 .orElseThrow(() -> EtcdException.damaged(keys.identity(), "is missing"))
                 .equals(identity)) {
             // This node may hold the last copy of the state, and keeps answering DNS from it.
-throw new EtcdException(EtcdException.Kind.UNUSABLE,
-"the etcd prefix " + keys.prefix() + " was emptied and set up again while this node ran: restore etcd, or restart the node to use the new state", null);
+            throw new EtcdException(
+                    EtcdException.Kind.UNUSABLE,
+                    "the etcd prefix "
+                            + keys.prefix()
+                            + " was emptied and set up again while this node ran: restore etcd, or"
+                            + " restart the node to use the new state",
+                    null);
         }
     }
 

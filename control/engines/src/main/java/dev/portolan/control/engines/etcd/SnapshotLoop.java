@@ -42,9 +42,9 @@ final class SnapshotLoop implements AutoCloseable {
     private final AtomicLong requestedIndex = new AtomicLong();
 
     /** The segment of this node's last attempt at a snapshot. Owned by the thread. */
-private long attemptedSegment;
+    private long attemptedSegment;
 
-private volatile boolean closed;
+    private volatile boolean closed;
 
     SnapshotLoop(
             EtcdSession session,
@@ -119,12 +119,18 @@ private volatile boolean closed;
         EtcdPosition position = candidate.position();
         long requested =
                 requestedIndex.getAndUpdate(index -> index <= position.index() ? 0 : index);
-boolean isDue = requested > 0 || isDue(position.segment(), previous.manifest().position().segment(), attemptedSegment, previous.manifest().stateBytes());
+        boolean isDue =
+                requested > 0
+                        || isDue(
+                                position.segment(),
+                                previous.manifest().position().segment(),
+                                attemptedSegment,
+                                previous.manifest().stateBytes());
         if (!isDue || position.index() <= previous.manifest().index()) {
             return;
         }
         attemptedSegment = position.segment();
-OptionalLong revision = snapshots.replace(previous, position, candidate.state());
+        OptionalLong revision = snapshots.replace(previous, position, candidate.state());
         if (revision.isPresent()) {
             boolean compacted = compactIfDedicated(etcd, revision.getAsLong());
             LOG.info(
@@ -136,16 +142,19 @@ OptionalLong revision = snapshots.replace(previous, position, candidate.state())
     }
 
     /**
- * Returns true if the log has grown by the size of the state since the last snapshot or attempt. A failed attempt leaves up to that size in etcd, so retrying at every segment would fill the quota.
- *
- * @param attempted ignored if it lies ahead, as it does after etcd was restored
- */
-static boolean isDue(long segment, long stored, long attempted, long stateBytes) {
-long since = attempted <= segment ? Math.max(stored, attempted) : stored;
-return (segment - since) * EtcdPosition.SEGMENT_BYTES >= Math.max(MIN_LOG_BYTES, stateBytes);
-}
+     * Returns true if the log has grown by the size of the state since the last snapshot or
+     * attempt. A failed attempt leaves up to that size in etcd, so retrying at every segment would
+     * fill the quota.
+     *
+     * @param attempted ignored if it lies ahead, as it does after etcd was restored
+     */
+    static boolean isDue(long segment, long stored, long attempted, long stateBytes) {
+        long since = attempted <= segment ? Math.max(stored, attempted) : stored;
+        return (segment - since) * EtcdPosition.SEGMENT_BYTES
+                >= Math.max(MIN_LOG_BYTES, stateBytes);
+    }
 
-private boolean compactIfDedicated(EtcdConnection etcd, long revision) {
+    private boolean compactIfDedicated(EtcdConnection etcd, long revision) {
         try {
             if (etcd.firstKey(EtcdKeys.UNBOUNDED, keys.root()).isPresent()
                     || etcd.firstKey(EtcdKeys.endOf(keys.root()), EtcdKeys.UNBOUNDED).isPresent()) {

@@ -179,7 +179,7 @@ class EtcdRestoreIT {
 
         eventually(() ->
                 assertFails(() -> read(node, "kept"), Reason.UNAVAILABLE, "restart the node"));
-assertThat(node.store().get(configMapKey("kept"), ReadConsistency.LOCAL)).isPresent();
+        assertThat(node.store().get(configMapKey("kept"), ReadConsistency.LOCAL)).isPresent();
         assertJumpedPast(backup.state().revision(), bed.start("b"));
     }
 

@@ -63,8 +63,9 @@ public final class RestoredState {
     /**
      * Returns the initial state for a restore.
      *
-     * @param age the age of the backup; the revision jumps by 2^20 per started ten minutes, up to 2^30. The term jumps by 2^20 plus one per second, which passes an earlier restore of the same backup.
-
+     * @param age the age of the backup; the revision jumps by 2^20 per started ten minutes, up to
+     *     2^30. The term jumps by 2^20 plus one per second, which passes an earlier restore of the
+     *     same backup.
      */
     public static FederationState from(FederationState backup, Duration age) {
         long revisionJump =
