@@ -72,6 +72,7 @@ final class NodeRpcHandler implements Service {
         ControlCluster.View view = cluster.nodes();
         return ListNodesResponse.newBuilder()
                 .setSeenBy(view.seenBy().value())
+                .setEngine(cluster.engine())
                 .addAllNodes(view.nodes().stream().map(NodeProtos::toProto).toList())
                 .build();
     }

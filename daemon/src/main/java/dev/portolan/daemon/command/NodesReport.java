@@ -21,30 +21,62 @@ final class NodesReport {
      */
     private static final long RECENT_CONTACT_MILLIS = 1000;
 
+    private static final String ETCD = "etcd";
+    private static final String ATOMIX = "atomix";
+
     private NodesReport() {}
 
     /** Returns a table with one row per node, followed by the quorum size. */
     static String table(ListNodesResponse nodes) {
+        return switch (nodes.getEngine()) {
+            case ETCD ->
+                    roleTable(nodes)
+                            + "\n"
+                            + "  A node joins when it starts and leaves when it stops; add and"
+                            + " remove do not apply.\n"
+                            + summary(nodes);
+            case ATOMIX ->
+                    roleTable(nodes)
+                            + "\n"
+                            + "  The atomix engine cannot add or remove nodes, transfer leadership,"
+                            + " or show progress.\n"
+                            + summary(nodes);
+            default -> progressTable(nodes);
+        };
+    }
+
+    private static String roleTable(ListNodesResponse nodes) {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("NODE", "ROLE"));
+        nodes.getNodesList().forEach(node -> rows.add(List.of(node.getName(), role(node, nodes))));
+        return ExplainReport.table(rows);
+    }
+
+    private static String progressTable(ListNodesResponse nodes) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("NODE", "ADDRESS", "ROLE", "BEHIND", "LAST CONTACT"));
-        nodes.getNodesList().forEach(node -> rows.add(row(node, hasVotes(nodes))));
-        return ExplainReport.table(rows) + "\n" + quorumSummary(nodes);
+        nodes.getNodesList().forEach(node -> rows.add(row(node, nodes)));
+        return ExplainReport.table(rows) + "\n" + summary(nodes);
     }
 
     /**
-     * Returns JSON of the form {@code {"seenBy": "a", "nodes": [{"name": "a", "address":
-     * "10.0.0.1:7443", "role": "leader", "entriesBehind": 0, "silentMillis": 0}]}}. The last two
-     * fields are omitted if unknown.
+     * Returns JSON of the form {@code {"engine": "embedded", "seenBy": "a", "nodes": [{"name": "a",
+     * "address": "10.0.0.1:7443", "role": "leader", "entriesBehind": 0, "silentMillis": 0}]}}. The
+     * last two fields are omitted if unknown.
      */
     static ObjectNode json(ListNodesResponse nodes) {
-        ObjectNode root = Json.mapper().createObjectNode().put("seenBy", nodes.getSeenBy());
+        ObjectNode root =
+                Json.mapper()
+                        .createObjectNode()
+                        .put("engine", nodes.getEngine())
+                        .put("seenBy", nodes.getSeenBy());
         var list = root.putArray("nodes");
         for (ControlNode node : nodes.getNodesList()) {
             ObjectNode entry =
                     list.addObject()
                             .put("name", node.getName())
                             .put("address", address(node))
-                            .put("role", role(node, hasVotes(nodes)));
+                            .put("role", role(node, nodes));
             if (node.hasProgress()) {
                 entry.put("entriesBehind", node.getProgress().getEntriesBehind())
                         .put("silentMillis", node.getProgress().getSilentMillis());
@@ -60,7 +92,7 @@ final class NodesReport {
                             long silentMillis = node.getProgress().getSilentMillis();
                             return node.getName()
                                     + " ("
-                                    + role(node, hasVotes(nodes))
+                                    + role(node, nodes)
                                     + (silentMillis < RECENT_CONTACT_MILLIS
                                             ? ""
                                             : ", last contact " + silentMillis / 1000 + " s ago")
@@ -68,49 +100,41 @@ final class NodesReport {
                         })
                         .collect(Collectors.joining(", "))
                 + "."
-                + quorumSummary(nodes).substring(1);
+                + summary(nodes).substring(1);
     }
 
-    /** Returns false for a current view without progress, which no Raft leader of ours reports. */
-    private static boolean hasVotes(ListNodesResponse nodes) {
-        return !isLeaderView(nodes)
-                || nodes.getNodesList().stream().anyMatch(ControlNode::hasProgress);
-    }
-
-    private static boolean isLeaderView(ListNodesResponse nodes) {
-        return nodes.getNodesList().stream()
-                .anyMatch(node ->
-                        node.getRole() == Role.ROLE_LEADER
-                                && node.getName().equals(nodes.getSeenBy()));
-    }
-
-    private static String quorumSummary(ListNodesResponse nodes) {
-        if (!hasVotes(nodes)) {
-            return "  This engine reports neither votes nor progress.";
-        }
+    private static String summary(ListNodesResponse nodes) {
         long voters =
                 nodes.getNodesList().stream()
                         .filter(node -> node.getRole() != Role.ROLE_JOINING)
                         .count();
-
-        return "  Writes need %d of %d votes.%s"
-                .formatted(
-                        voters / 2 + 1,
-                        voters,
-                        isLeaderView(nodes)
-                                ? ""
-                                : " Node "
-                                        + nodes.getSeenBy()
-                                        + " cannot reach a leader, so its view may be stale.");
+        boolean isLeaderView =
+                nodes.getNodesList().stream()
+                        .anyMatch(node ->
+                                node.getRole() == Role.ROLE_LEADER
+                                        && node.getName().equals(nodes.getSeenBy()));
+        String quorum =
+                nodes.getEngine().equals(ETCD)
+                        ? "  Any node accepts writes while etcd has a quorum."
+                        : "  Writes need %d of %d votes.".formatted(voters / 2 + 1, voters);
+        if (isLeaderView) {
+            return quorum;
+        }
+        return quorum
+                + " Node "
+                + nodes.getSeenBy()
+                + (nodes.getEngine().equals(ATOMIX)
+                        ? " does not lead, and cannot tell which node does."
+                        : " cannot reach a leader, so its view may be stale.");
     }
 
-    private static List<String> row(ControlNode node, boolean hasVotes) {
+    private static List<String> row(ControlNode node, ListNodesResponse nodes) {
         NodeProgress progress = node.getProgress();
         boolean isKnown = node.hasProgress();
         return List.of(
                 node.getName(),
                 address(node),
-                role(node, hasVotes),
+                role(node, nodes),
                 isKnown ? Long.toString(progress.getEntriesBehind()) : "?",
                 !isKnown
                         ? "?"
@@ -123,10 +147,10 @@ final class NodesReport {
         return new HostPort(node.getHost(), node.getPort()).toString();
     }
 
-    private static String role(ControlNode node, boolean hasVotes) {
+    private static String role(ControlNode node, ListNodesResponse nodes) {
         return switch (node.getRole()) {
             case ROLE_LEADER -> "leader";
-            case ROLE_VOTER -> hasVotes ? "voter" : "follower";
+            case ROLE_VOTER -> nodes.getEngine().equals(ETCD) ? "follower" : "voter";
             case ROLE_JOINING -> "joining";
             case ROLE_UNSPECIFIED, UNRECOGNIZED -> "unknown";
         };

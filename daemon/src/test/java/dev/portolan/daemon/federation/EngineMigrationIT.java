@@ -99,6 +99,7 @@ class EngineMigrationIT {
         assertThat(control.state().revision()).isGreaterThan(lastRevision);
         assertThat(control.leadership().leaderTerm().orElseThrow()).isGreaterThan(lastTerm);
         addSecret(node, step);
+        assertNamesItsLimits(node, ROUTE.get(step));
         Path backup = directory.resolve("backup-" + step);
 
         lastRevision = control.state().revision();
@@ -135,6 +136,22 @@ class EngineMigrationIT {
                                                     .formatted(step))
                                     .getFirst());
             secrets.add(client.find(path + "/s" + step).orElseThrow());
+        }
+    }
+
+    private static void assertNamesItsLimits(ConfiguredNode node, Engine engine) {
+        assertThat(node.runAsAdmin("nodes").output())
+                .contains(
+                        switch (engine) {
+                            case EMBEDDED -> "LAST CONTACT";
+                            case ETCD -> "while etcd has a quorum";
+                            case ATOMIX ->
+                                    "The atomix engine cannot add or remove nodes, transfer"
+                                            + " leadership";
+                        });
+        if (engine != EMBEDDED) {
+            assertThat(node.runAsAdmin("nodes", "add", "b=127.0.0.1:1").output())
+                    .contains("error: ", "the " + engine + " engine");
         }
     }
 

@@ -14,6 +14,12 @@ import java.util.Optional;
  */
 public interface ControlCluster {
     /**
+     * Returns the value of the setting {@code control.engine}. Only {@code embedded} reports
+     * progress, and adds and removes nodes.
+     */
+    String engine();
+
+    /**
      * Returns the leader's view of the membership, or this node's view if no leader is reachable.
      */
     View nodes();

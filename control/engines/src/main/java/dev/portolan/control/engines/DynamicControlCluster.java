@@ -68,6 +68,11 @@ final class DynamicControlCluster implements ControlCluster {
     }
 
     @Override
+    public String engine() {
+        return "embedded";
+    }
+
+    @Override
     public View nodes() {
         RaftStatus localStatus = log.status();
         if (localStatus.role() == RaftStatus.Role.LEADER) {

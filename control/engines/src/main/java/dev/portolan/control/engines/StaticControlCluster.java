@@ -8,7 +8,7 @@ import dev.portolan.model.control.NodeName;
 import java.util.Optional;
 
 /**
- * A read-only view of the control nodes, for a log engine whose membership is fixed by
+ * A read-only view of the control nodes, for the Atomix engine, whose membership is fixed by
  * configuration. Refuses all changes.
  */
 record StaticControlCluster(ControlOptions options, Leadership leadership)
@@ -16,8 +16,13 @@ record StaticControlCluster(ControlOptions options, Leadership leadership)
     private static final Refused REFUSED =
             new Refused(
                     Refused.Reason.UNSAFE,
-                    "this log engine does not support membership changes: the nodes are fixed by"
-                            + " control.peers");
+                    "the atomix engine cannot add or remove nodes: they are fixed by control.peers."
+                            + " To change them, restore a backup on all nodes");
+
+    @Override
+    public String engine() {
+        return "atomix";
+    }
 
     @Override
     public View nodes() {
@@ -36,7 +41,10 @@ record StaticControlCluster(ControlOptions options, Leadership leadership)
 
     @Override
     public Outcome transferLeadership(Optional<NodeName> target) {
-        return REFUSED;
+        return new Refused(
+                Refused.Reason.UNSAFE,
+                "the atomix engine cannot transfer leadership: stop the leader, and the others"
+                        + " elect a new one");
     }
 
     private Node node(NodeAddress peer) {

@@ -35,6 +35,11 @@ final class EtcdControlCluster implements ControlCluster {
         this.lastSeen = lastSeen;
     }
 
+    @Override
+    public String engine() {
+        return "etcd";
+    }
+
     /** Reports etcd's keys as the leader's view, because the leader reads the same. */
     @Override
     public View nodes() {
