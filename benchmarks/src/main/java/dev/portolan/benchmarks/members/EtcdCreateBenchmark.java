@@ -137,7 +137,7 @@ final class EtcdCreateBenchmark {
                         "--cert-dir=" + directory.resolve("kube"),
                         "--token-auth-file=" + tokens,
                         "--authorization-mode=RBAC",
-                        "--service-account-key-file=" + signingKey,
+                        "--service-account-key-file=" + signingKey.resolveSibling("ca.crt"),
                         "--service-account-signing-key-file=" + signingKey,
                         "--service-account-issuer=https://kubernetes.default.svc",
                         "--service-cluster-ip-range=10.96.0.0/16",
