@@ -106,16 +106,19 @@ record EtcdEntry(EntryId id, Instant time, Payload payload) {
                 });
     }
 
-    /** Returns about the space that this entry takes in etcd, with its key and the head's. */
+    /**
+     * Returns about the space that this entry takes in etcd, with its key and the head's. A first
+     * fragment counts with its last: otherwise it would send other writers to the next segment,
+     * where the last cannot follow.
+     */
     long storedBytes() {
         int overhead = 256;
         return overhead
                 + switch (payload) {
                     case Commands group ->
                             group.commands().stream().mapToLong(EtcdEntry::sizeOf).sum();
-                    case FirstFragment first -> first.bytes().remaining();
-                    case LastFragment last -> last.bytes().remaining();
-                    case Election _, Restore _ -> 0;
+                    case LastFragment last -> MAX_PAYLOAD_BYTES + last.bytes().remaining();
+                    case FirstFragment _, Election _, Restore _ -> 0;
                 };
     }
 

@@ -90,6 +90,27 @@ class EtcdEntryTest {
         assertThat(cursor.position().index()).isEqualTo(12);
     }
 
+    @Test
+    void aLargeCommandFillsItsSegmentOnlyWithItsLastFragment() {
+        LogCursor cursor =
+                new LogCursor(new EtcdPosition(ID, 7, TIME, new Term(3), Optional.empty(), 0));
+        EtcdEntry first =
+                entry(
+                        new EtcdEntry.FirstFragment(
+                                ByteBuffer.allocate(EtcdEntry.MAX_PAYLOAD_BYTES)));
+
+        assertThat(cursor.advance(first)).isEmpty();
+        assertThat(cursor.position().writableSegment()).isEqualTo(1);
+
+        assertThat(
+                        cursor.advance(
+                                entry(
+                                        new EtcdEntry.LastFragment(
+                                                first.id(), UTF_8.encode("rest")))))
+                .hasSize(1);
+        assertThat(cursor.position().writableSegment()).isEqualTo(2);
+    }
+
     private static EtcdEntry entry(EtcdEntry.Payload payload) {
         return new EtcdEntry(EntryId.random(1), TIME, payload);
     }
