@@ -9,6 +9,8 @@ federation: ""
 # Push: the control cluster connects to the member. Pull: the agent connects to the control cluster.
 mode: Push
 image: localhost/portolan:0.1.0
+# The names of image pull Secrets in portolan-system.
+pullSecrets: []
 # The URLs at which the member reaches the control cluster, such as https://portolan.example.org:8443.
 controlNodes: []
 # The control cluster's certificate authority, in PEM.

@@ -32,7 +32,7 @@ etcd:
 
 embedded:
   # true: a pod with an empty volume waits for `portolan nodes add`. false: it takes part in founding a new federation.
-  # Set it after the first installation.
+  # Set it after the first installation. It has no effect on a single replica, which has no other node to join.
   join: false
   # Kubernetes cannot change these two after the installation. An empty class selects the cluster's default.
   storageClass: ""
@@ -53,7 +53,8 @@ service:
 #   dns: {globalZones: [example.org]}
 settings: {}
 
-# Files that the settings name, such as a Corefile or an audit policy.
+# Files that the settings name, such as a Corefile or an audit policy, and a directory for the audit log: the root is read-only.
+# A Corefile of your own must serve port 1053, and needs `health :8080`, `ready :8181` and `prometheus :9153` for the probes and metrics.
 extraVolumes: []
 extraVolumeMounts: []
 

@@ -22,6 +22,10 @@ and AgentChartIT checks that both give the same objects.
 {{- end }}
 {{- if .Values.volumes }}
   {{- $files = concat $files (list "volume-crds" "volumes") }}
+{{- else if .Capabilities.APIVersions.Has "portolan.dev/v1alpha1/VolumeGroup" }}
+  {{- with first ((lookup "portolan.dev/v1alpha1" "VolumeGroup" "" "").items | default list) }}
+    {{- fail (printf "volumes is false, but this cluster holds the protected volumes of %s/%s, whose pods stop without the volume agent: set volumes=true, or first move the protected applications and their copies away" .metadata.namespace .metadata.name) }}
+  {{- end }}
 {{- end }}
 apiVersion: v1
 kind: ConfigMap
@@ -46,6 +50,10 @@ data:
         {{- $container := first $object.spec.template.spec.containers }}
         {{- $_ := set $container "image" $.Values.image }}
         {{- $_ := set $container "args" (concat $container.args .) }}
+        {{- range $.Values.pullSecrets }}
+          {{- $pod := $object.spec.template.spec }}
+          {{- $_ := set $pod "imagePullSecrets" (append ($pod.imagePullSecrets | default list) (dict "name" .)) }}
+        {{- end }}
       {{- end }}
       {{- $_ := merge $object.metadata (dict "labels" (dict "app.kubernetes.io/managed-by" $.Release.Service)) }}
 ---

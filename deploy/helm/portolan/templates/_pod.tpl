@@ -77,7 +77,7 @@ spec:
         {{- if eq .Values.engine "embedded" }}
         - {name: raft, containerPort: 7443}
         {{- end }}
-      # A pod gets traffic once it has caught up with a quorum, so a rolling update never takes a second node away.
+      # A pod gets traffic once it has caught up with a quorum, so a rolling update waits for it.
       # It stays ready if the quorum is lost later, because DNS and reads need none.
       startupProbe: {httpGet: {scheme: HTTPS, port: api, path: /readyz}, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 600}
       readinessProbe: {httpGet: {port: 8181, path: /ready}, periodSeconds: 3, timeoutSeconds: 5}

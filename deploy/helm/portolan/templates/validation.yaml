@@ -32,11 +32,24 @@
 
 {{/* These checks read the cluster, so `helm template` skips them. */}}
 {{- $statefulSet := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
-{{- $otherEngine := ternary $statefulSet (lookup "apps/v1" "Deployment" .Release.Namespace $name) (eq .Values.engine "etcd") }}
-{{- if $otherEngine }}
-  {{- $problems = append $problems "engine has changed, and the new one would start empty: make a backup, uninstall the release, and install it with restore=true" }}
-{{- else if and $statefulSet (not .Values.restore) (not .Values.embedded.join) (ne (int $statefulSet.spec.replicas) $replicas) }}
-  {{- $problems = append $problems "the number of pods changes: set embedded.join=true, and run `portolan nodes remove` before or `portolan nodes add` after the upgrade" }}
+{{- with $running := $statefulSet | default (lookup "apps/v1" "Deployment" .Release.Namespace $name) }}
+  {{- $restoreSteps := printf "make a backup, run `kubectl -n %s delete %s/%s --cascade=foreground`, and upgrade with restore=true" $.Release.Namespace (lower $running.kind) $name }}
+  {{- $settings := lookup "v1" "ConfigMap" $.Release.Namespace $name | dig "data" "portolan.yaml" "" | fromYaml }}
+  {{- $prefix := dig "control" "etcd" "prefix" $.Values.etcd.prefix $settings }}
+  {{- $pods := int $running.spec.replicas }}
+  {{- if ne (empty $statefulSet) (eq $.Values.engine "etcd") }}
+    {{- $problems = append $problems (print "engine has changed, and the new one would start empty: " $restoreSteps) }}
+  {{- else if $.Values.restore }}
+    {{- if not $running.spec.template.spec.initContainers }}
+      {{- $problems = append $problems (print "restore is true, but the control cluster still runs: " $restoreSteps) }}
+    {{- end }}
+  {{- else if ne $prefix $.Values.etcd.prefix }}
+    {{- $problems = append $problems (printf "etcd.prefix was %s, and under another the federation would start empty: set it back, or %s" $prefix $restoreSteps) }}
+  {{- else if and $statefulSet (ne $pods $replicas) (not $.Values.embedded.join) }}
+    {{- $problems = append $problems "the number of pods changes: set embedded.join=true, and run `portolan nodes remove` before or `portolan nodes add` after the upgrade" }}
+  {{- else if and $statefulSet (lt $replicas (sub $pods 1)) }}
+    {{- $problems = append $problems (printf "replicas falls from %d to %d, which can cost the quorum: run `portolan nodes remove %s-%d`, and lower it by one at a time" $pods $replicas $name (sub $pods 1)) }}
+  {{- end }}
 {{- end }}
 
 {{- if $problems }}

@@ -83,8 +83,7 @@ class ControlChartIT {
                         "PodDisruptionBudget",
                         "NetworkPolicy");
         assertThat(workload(objects).at("spec", "replicas").asInt()).isEqualTo(3);
-
-        // assertThat(settings(objects).control().etcd().orElseThrow().tls()).isPresent();
+        assertThat(settings(objects).control().etcd().orElseThrow().tls()).isPresent();
     }
 
     @Test

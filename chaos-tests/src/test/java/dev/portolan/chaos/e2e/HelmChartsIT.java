@@ -103,6 +103,7 @@ class HelmChartsIT {
             destroyAllPodsUnderLoad(release);
 
             String newPrefix = "--set=etcd.prefix=/portolan-restored";
+            assertThat(release.upgrade(newPrefix).err()).contains("etcd.prefix was /portolan,");
             List<String> configMaps = backUpAndRestore(release, newPrefix);
             release.upgrade(UPGRADED, newPrefix).success();
             verifyRestoredAndUnjoin(release, configMaps);
@@ -123,6 +124,7 @@ class HelmChartsIT {
                     .contains("set embedded.join=true");
             assertThat(release.upgrade("--set=engine=etcd").err()).contains("engine has changed");
             String join = "--set=embedded.join=true";
+            assertThat(release.upgrade(join, "--set=replicas=1").err()).contains("one at a time");
             upgradeUnderLoad(release, join);
 
             List<String> configMaps = backUpAndRestore(release);
@@ -229,20 +231,19 @@ class HelmChartsIT {
         verifyPlacement(release, 2);
     }
 
-    /**
-     * Restores a backup into a new release with one pod, and returns the ConfigMaps that it must
-     * have.
-     */
+    /** Restores a backup into one new pod, and returns the ConfigMaps that it must have. */
     private List<String> backUpAndRestore(HelmRelease release, String... options) {
         Path backup = directory.resolve("backup.portolan");
         List<String> configMaps = configMaps(release);
         release.portolan("backup", "create", backup.toString());
         release.control().run("create", "configmap", "after-the-backup");
-        release.uninstall();
-
-        release.install(
+        String[] restore =
                 Stream.concat(Stream.of(UPGRADED, "--set=restore=true"), Stream.of(options))
-                        .toArray(String[]::new));
+                        .toArray(String[]::new);
+        assertThat(release.upgrade(restore).err()).contains("the control cluster still runs");
+        release.deleteNodes();
+
+        release.upgrade(restore).success();
         release.sendBackup(backup);
         release.awaitPods(1);
         return configMaps;

@@ -84,8 +84,8 @@ final class HelmRelease implements AutoCloseable {
     }
 
     /** Installs the chart, and does the work of a load balancer controller. Does not wait. */
-    void install(String... options) {
-        applyChart("install", options).success();
+    void install() {
+        applyChart("install").success();
         host.run(
                 "patch",
                 "service/portolan",
@@ -151,9 +151,9 @@ final class HelmRelease implements AutoCloseable {
         CommandResult.run(command, "").success();
     }
 
-    /** Removes the release and its volume claims, and waits until the pods are gone. */
-    void uninstall() {
-        helm("alpha", "uninstall", "portolan", "--namespace=" + NAMESPACE).success();
+    /** Deletes the pods and their volume claims. The Service stays, and keeps its address. */
+    void deleteNodes() {
+        host.run("delete", workload, "--cascade=foreground", "--timeout=2m");
         host.run("delete", "pvc", "--all", "--timeout=2m");
         eventually(() -> assertThat(host.get("pods").items("items")).isEmpty());
     }

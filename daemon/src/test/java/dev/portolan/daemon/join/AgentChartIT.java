@@ -76,6 +76,22 @@ class AgentChartIT {
     }
 
     @Test
+    void bothAgentsGetThePullSecrets() {
+        String values =
+                "{member: a, federation: f, controlNodes: ['https://c:8443'], volumes: true,"
+                    + " pullSecrets: [one, two]}";
+
+        assertThat(KubectlApply.read("chart", CHART.template(values)))
+                .filteredOn(object -> object.kind().matches("Deployment|DaemonSet"))
+                .hasSize(2)
+                .allSatisfy(workload ->
+                        assertThat(
+                                        workload.at("spec", "template", "spec", "imagePullSecrets")
+                                                .findValuesAsText("name"))
+                                .containsExactly("one", "two"));
+    }
+
+    @Test
     void rejectsMissingValuesAndAnotherNamespace() {
         assertThatThrownBy(() -> CHART.template("member: edge"))
                 .hasMessageContaining("federation is empty")
