@@ -2,6 +2,7 @@ package dev.portolan.config;
 
 import dev.portolan.model.net.HostPort;
 
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -20,6 +21,9 @@ import java.util.TreeSet;
  * It does no I/O: the caller supplies the file's text, the environment and the flags.
  */
 public final class ConfigReader {
+    private static final int MAX_DNS_NAME_LENGTH = 253;
+    private static final int MAX_PORT = 65_535;
+
     private static final String DNS_LABEL = "[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?";
     private static final int MAX_REPLIES_PER_SECOND = 1_000_000;
     private static final Set<Integer> CLUSTER_SIZES = new TreeSet<>(Set.of(1, 3, 5));
@@ -204,8 +208,37 @@ public final class ConfigReader {
         return new PortolanConfig.Api(
                 settings.hostPort("api.listen", "0.0.0.0:8443"),
                 settings.path("api.pki", dataDir.resolve("pki").toString()),
-                settings.textList("api.names"),
+                serverNames(),
                 tokens);
+    }
+
+    private List<String> serverNames() {
+        List<String> names = settings.textList("api.names");
+        for (String name : names) {
+            if (!isHost(name)) {
+                settings.reportProblem(
+                        "api.names",
+                        "\""
+                                + name
+                                + "\" is not a DNS name or an IP address: write it without a"
+                                + " scheme, brackets or a port");
+            }
+        }
+        return names;
+    }
+
+    private static boolean isHost(String name) {
+        if (!name.contains(":") && !name.matches("[0-9.]+")) {
+            return name.length() <= MAX_DNS_NAME_LENGTH && name.matches("(\\*\\.)?\\w[\\w.-]*");
+        }
+        try {
+            // The JDK also accepts abbreviations such as 10.1, brackets and zones. Certificates do
+            // not.
+            var _ = InetAddress.ofLiteral(name);
+            return name.matches("(\\d+\\.){3}\\d+|[\\p{XDigit}:]*:[\\p{XDigit}:.]+");
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
     }
 
     private PortolanConfig.Fairness fairness() {
@@ -295,17 +328,21 @@ public final class ConfigReader {
         }
         try {
             URI url = new URI(traces);
-            if (url.getHost() != null && List.of("http", "https").contains(url.getScheme())) {
+            if (url.getHost() != null
+                    && url.getUserInfo() == null
+                    && url.getPort() <= MAX_PORT
+                    && url.getScheme() != null
+                    && List.of("http", "https").contains(url.getScheme())) {
                 return Optional.of(url);
             }
         } catch (URISyntaxException e) {
             // Reported below, like a URL that parses but is not HTTP.
         }
+        // The URL is not repeated, because it may contain a password.
         settings.reportProblem(
                 "telemetry.traces",
-                "\""
-                        + traces
-                        + "\" is not an OTLP collector URL: write http://HOST:4318/v1/traces");
+                "is not a collector URL: write http://HOST:4318/v1/traces, without a user or"
+                        + " password");
         return Optional.empty();
     }
 

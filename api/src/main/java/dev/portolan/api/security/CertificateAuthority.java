@@ -2,6 +2,7 @@ package dev.portolan.api.security;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.net.Pem;
+import dev.portolan.model.net.TlsIdentity;
 
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
@@ -111,6 +112,8 @@ public final class CertificateAuthority {
      *
      * @throws CertificateAuthorityException if only one of the files exists, or a file cannot be
      *     read or written
+     * @throws dev.portolan.model.net.PemException if a file is malformed, or the key is not the
+     *     certificate's
      */
     public static CertificateAuthority loadOrCreate(
             Path directory, String name, InstantSource clock) {
@@ -126,12 +129,12 @@ public final class CertificateAuthority {
                             + " authority");
         }
         if (hasCertificate) {
-            return new CertificateAuthority(
-                    Pem.parseCertificates(
-                                    certificateFile.toString(), PrivateFiles.read(certificateFile))
-                            .getFirst(),
-                    Pem.parsePrivateKey(keyFile.toString(), PrivateFiles.read(keyFile)),
-                    clock);
+            TlsIdentity stored =
+                    TlsIdentity.parse(
+                            certificateFile + " with " + keyFile,
+                            PrivateFiles.read(certificateFile),
+                            PrivateFiles.read(keyFile));
+            return new CertificateAuthority(stored.leaf(), stored.key(), clock);
         }
         CertificateAuthority created = inMemory(name, clock);
         PrivateFiles.write(keyFile, Pem.encode(created.key));

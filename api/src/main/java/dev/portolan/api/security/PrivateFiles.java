@@ -15,7 +15,7 @@ public final class PrivateFiles {
     private PrivateFiles() {}
 
     /**
-     * Replaces the file durably, and creates its directory if needed.
+     * Replaces the file durably, and creates missing directories with mode 0700.
      *
      * @throws CertificateAuthorityException naming the file, if it cannot be written
      */
@@ -37,7 +37,10 @@ public final class PrivateFiles {
             throw new CertificateAuthorityException(file + ": is not the name of a file");
         }
         try {
-            Files.createDirectories(parent);
+            Files.createDirectories(
+                    parent,
+                    PosixFilePermissions.asFileAttribute(
+                            PosixFilePermissions.fromString("rwx------")));
             Path temporaryFile =
                     Files.createTempFile(
                             parent,

@@ -11,6 +11,7 @@ import dev.portolan.control.store.backup.BackupFile;
 import dev.portolan.control.store.backup.BackupMetadata;
 import dev.portolan.daemon.client.BackupClient;
 import dev.portolan.daemon.client.ClientException;
+import dev.portolan.daemon.client.InputFile;
 import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.node.ControlNodeLayout;
 import dev.portolan.daemon.node.ControlWiring;
@@ -109,7 +110,7 @@ public final class BackupCommand {
                     SettingsOptions.validate(
                             new ConfigSources(
                                     settings.toString(),
-                                    Files.readString(settings),
+                                    InputFile.read(settings),
                                     System.getenv(),
                                     Map.of()));
             if (config.control().etcd().isEmpty()) {

@@ -5,7 +5,6 @@ import dev.portolan.api.security.PrivateFiles;
 import dev.portolan.config.ConfigReader;
 import dev.portolan.config.ConfigSources;
 import dev.portolan.config.PortolanConfig;
-import dev.portolan.control.raft.disk.DataDirectories;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.node.AccessTokens;
 import dev.portolan.daemon.node.AdminKubeconfig;
@@ -74,7 +73,6 @@ public final class InitCommand implements Callable<Integer> {
         Path settings = config.node().dataDir().resolve("portolan.yaml");
         requireAbsent(config, settings);
 
-        DataDirectories.createOwnerOnly(config.node().dataDir());
         CertificateAuthority authority = PkiDirectory.loadOrCreate(config, InstantSource.system());
         String token = AccessTokens.read(config, new SecureRandom()).adminToken().orElseThrow();
         AdminKubeconfig.write(
@@ -94,8 +92,8 @@ public final class InitCommand implements Callable<Integer> {
     }
 
     /**
-     * Returns the settings to write. The data directory is absolute, so that the daemon can start
-     * anywhere.
+     * Returns the settings to write. The directories are absolute: a daemon that starts elsewhere
+     * would otherwise create a new federation.
      */
     private Map<String, String> flags() {
         Map<String, String> flags = new HashMap<>(overrides);
@@ -104,6 +102,8 @@ public final class InitCommand implements Callable<Integer> {
                 url -> flags.merge("api.names", host(url), (names, host) -> names + "," + host));
         PortolanConfig config = validate(flags);
         flags.put("node.dataDir", config.node().dataDir().toAbsolutePath().normalize().toString());
+        flags.computeIfPresent(
+                "api.pki", (_, _) -> config.api().pki().toAbsolutePath().normalize().toString());
         flags.put("node.name", config.node().name());
         flags.put("control.engine", config.control().engine().toString());
         return flags;

@@ -32,7 +32,7 @@ public final class AdminKubeconfig {
             throws IOException {
         Path file = path(config);
         Matcher existing = SERVER.matcher(Files.exists(file) ? Files.readString(file) : "");
-        String server = url.replace("//0.0.0.0:", "//127.0.0.1:");
+        String server = url.replaceFirst("//(0\\.0\\.0\\.0|\\[::]):", "//127.0.0.1:");
         if (existing.find()
                 && config.api().names().contains(existing.group(2))
                 && !server.contains("//" + existing.group(2) + ":")) {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +72,17 @@ class DataDirectoryTest {
 
         Files.writeString(metadata, "{\"form");
         assertRefused(metadata + " is damaged");
+    }
+
+    @Test
+    void refusesTheKeyOfAnotherAuthority() throws IOException {
+        run("init", "--data-dir", directory.resolve("other").toString());
+        Files.copy(
+                directory.resolve("other/pki/ca.key"),
+                data.resolve("pki/ca.key"),
+                StandardCopyOption.REPLACE_EXISTING);
+
+        assertRefused("ca.key: the key does not belong to the certificate");
     }
 
     @Test

@@ -55,6 +55,24 @@ class InitCommandTest {
     }
 
     @Test
+    void createsPrivateDirectoriesThatADaemonFindsFromAnywhere() throws IOException {
+        Path pki = directory.resolve("keys");
+        Path relative = Path.of("").toAbsolutePath().relativize(pki);
+
+        run(
+                "init",
+                "--data-dir",
+                directory.toString(),
+                "--set=api.pki=" + relative,
+                "--set=api.listen=[::]:9443");
+
+        assertThat(settings().api().pki()).isEqualTo(pki);
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(pki)))
+                .isEqualTo("rwx------");
+        assertThat(server()).hasToString("https://127.0.0.1:9443");
+    }
+
+    @Test
     void theServerIsInTheCertificateAndStaysInTheKubeconfig() throws IOException {
         run(
                 "init",
@@ -104,6 +122,8 @@ class InitCommandTest {
     @ParameterizedTest
     @CsvSource({
         "--set=control.engine=etcd, control.etcd.endpoints: must list",
+        "--set=encryption.keyFile=/missing, encryption.keyFile: /missing does not exist",
+        "--set=api.names=example.org:8443, is not a DNS name or an IP address",
         "--server=http://a:1, --server must be https://HOST"
     })
     void writesNothingAfterBadInput(String option, String message) {
