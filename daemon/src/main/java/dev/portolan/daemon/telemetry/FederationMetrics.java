@@ -2,7 +2,6 @@ package dev.portolan.daemon.telemetry;
 
 import dev.portolan.control.store.state.FederationState;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
@@ -69,11 +68,9 @@ final class FederationMetrics implements MultiCollector {
         for (StoredObject stored : state.list(type, Namespace.NONE)) {
             try {
                 visitor.accept(stored);
-            } catch (DocumentException e) {
+            } catch (RuntimeException e) {
                 LOG.debug(
-                        "event=unreadable object=\"{}\" reason=\"{}\"",
-                        stored.key(),
-                        e.getMessage());
+                        "event=unreadable object=\"{}\" reason=\"{}\"", stored.key(), e.toString());
             }
         }
     }

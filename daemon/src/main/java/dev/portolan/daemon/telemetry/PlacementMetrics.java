@@ -10,7 +10,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Locale;
+import java.util.Set;
 
 /** The metrics of events, scheduling decisions and their commits. Thread-safe. */
 final class PlacementMetrics {
@@ -25,6 +27,10 @@ final class PlacementMetrics {
         Duration.ofMillis(100)
     };
 
+    /** The number of kinds that get their own series. CRDs can add any number of kinds. */
+    static final int MAX_KINDS = 50;
+
+    private final Set<String> namedKinds = new HashSet<>(); // guarded by this
     private final MeterRegistry registry;
     private final Timer decisionTimer;
 
@@ -44,7 +50,7 @@ final class PlacementMetrics {
                     .description("Kubernetes events that the loops have recorded.")
                     .tags(
                             "kind",
-                            object.content().kind(),
+                            kindLabel(object.content().kind()),
                             "type",
                             severity.name(),
                             "reason",
@@ -53,6 +59,13 @@ final class PlacementMetrics {
                     .increment();
             sink.record(object, severity, reason, message);
         };
+    }
+
+    private synchronized String kindLabel(String kind) {
+        if (namedKinds.size() < MAX_KINDS) {
+            namedKinds.add(kind);
+        }
+        return namedKinds.contains(kind) ? kind : "(other)";
     }
 
     /** Wraps a scheduler to time its decisions. */

@@ -7,11 +7,13 @@ import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.control.store.state.FederationState;
 import dev.portolan.members.apply.MemberWriteObserver;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.control.EventSink;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Write;
+import dev.portolan.model.resource.WriteOutcome;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -43,6 +45,54 @@ class MetricCardinalityTest {
                     .hasSize(WorkloadMetrics.MAX_NAMESPACES + 1)
                     .contains("portolan_unplaced_replicas{namespace=\"(other)\"} 100.0");
         }
+    }
+
+    @Test
+    void anIncompleteStatusDoesNotFailTheScrape() {
+        try (var store = new InMemoryStore()) {
+            addPlacement(store, "shop", "2");
+            store.write(
+                    Write.create(
+                            new ResourceKey(
+                                    ResourceType.PROTECTED_APPLICATIONS,
+                                    new Namespace("shop"),
+                                    "db"),
+                            Document.parse(
+                                    """
+                                    {"metadata": {"name": "db", "namespace": "shop"}, "spec": {"policyRef": "gold"},
+                                     "status": {"lastRecovery": {"type": "Failover"}}}
+                                    """)));
+            var metrics =
+                    new FederationMetrics(() -> Optional.of(store.state()), () -> Instant.EPOCH);
+
+            assertThat(metrics.collect())
+                    .extracting(metric -> metric.getMetadata().getName())
+                    .contains("portolan_placements");
+        }
+    }
+
+    @Test
+    void kindsBeyondTheLimitShareOneSeries() {
+        var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        EventSink events = new PlacementMetrics(registry).counted((_, _, _, _) -> {});
+
+        try (var store = new InMemoryStore()) {
+            for (int i = 0; i < PlacementMetrics.MAX_KINDS + 10; i++) {
+                var key = ResourceKey.of(new ResourceType("example.org", "kind" + i), "a");
+                var written =
+                        (WriteOutcome.Written)
+                                store.write(
+                                        Write.create(
+                                                key,
+                                                Document.parse("{\"kind\": \"Kind" + i + "\"}")));
+                events.record(written.singleObject(), EventSink.Severity.Normal, "Placed", "");
+            }
+        }
+
+        assertThat(registry.get("portolan.events").counters())
+                .hasSize(PlacementMetrics.MAX_KINDS + 1);
+        assertThat(registry.get("portolan.events").tag("kind", "(other)").counter().count())
+                .isEqualTo(10);
     }
 
     @Test
