@@ -25,6 +25,7 @@ import dev.portolan.daemon.command.StatusCommand;
 import dev.portolan.daemon.command.UnjoinCommand;
 import dev.portolan.daemon.command.VolumeAgentCommand;
 import dev.portolan.daemon.command.WhatIfCommand;
+import dev.portolan.daemon.telemetry.JdkLogBridge;
 import dev.portolan.dns.socket.UdpSocket;
 import dev.portolan.model.cluster.ClusterName;
 
@@ -81,6 +82,7 @@ public final class Portolan {
 
     public static void main(String[] arguments) {
         reserveCarrierThreads();
+        JdkLogBridge.register();
         // Otherwise picocli opens every jar on the class path at startup to look for Groovy.
         System.setProperty("picocli.disable.closures", "true");
         if (isDnsCommand(arguments)) {

@@ -7,6 +7,9 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.joran.JoranConfigurator;
 
 import dev.portolan.daemon.Portolan;
+import dev.portolan.daemon.client.ControlClient;
+import dev.portolan.daemon.client.KubectlApply;
+import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.model.fixture.LoopbackPorts;
 import dev.portolan.model.resource.Document;
 
@@ -27,6 +30,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 
 /** Tests the JSON log format with the shipped logging configuration. */
@@ -82,24 +86,12 @@ class JsonLogsIT {
                         directory.resolve("Corefile"),
                         ".:%d {\n bind 127.0.0.1\n log\n whoami\n}\n".formatted(port));
         Path log = directory.resolve("log");
-        var command =
-                new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "--enable-native-access=ALL-UNNAMED",
-                        "--sun-misc-unsafe-memory-access=allow",
-                        "-Dlogback.configurationFile=src/main/resources/logback.xml",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Portolan.class.getName(),
+        Process resolver =
+                startWithJsonLog(
+                        log,
                         "dns",
                         "--corefile=" + corefile,
                         "--state=" + directory.resolve("state"));
-        command.environment().put("PORTOLAN_TELEMETRY_LOG_FORMAT", "json");
-        Process resolver =
-                command.redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                        .redirectError(log.toFile())
-                        .start();
         try {
             var client =
                     new SimpleResolver(
@@ -122,5 +114,64 @@ class JsonLogsIT {
         assertThat(Files.readAllLines(log))
                 .extracting(line -> Document.parse(line).text("service.name"))
                 .containsOnly("portolan-resolver");
+    }
+
+    @Test
+    void theDaemonLogsTheFailuresOfItsTraceExporterAsJson() throws Exception {
+        Path log = directory.resolve("log");
+        Path data = directory.resolve("data");
+        Path settings =
+                Files.writeString(
+                        directory.resolve("portolan.yaml"),
+                        """
+                        node: {dataDir: "%s"}
+                        control: {raft: "127.0.0.1:%d"}
+                        api: {listen: "127.0.0.1:0"}
+                        grpc: {listen: "127.0.0.1:0"}
+                        dns: {listen: "127.0.0.1:0", health: "127.0.0.1:0", ready: "127.0.0.1:0", metrics: "127.0.0.1:0"}
+                        telemetry: {traces: "http://127.0.0.1:1/v1/traces"}
+                        """
+                                .formatted(data, LoopbackPorts.allocate()));
+        Process daemon = startWithJsonLog(log, "daemon", "--config=" + settings);
+        try {
+            Path kubeconfig = data.resolve("admin.kubeconfig");
+            await().atMost(Duration.ofSeconds(60)).until(() -> Files.exists(kubeconfig));
+            try (var client =
+                    new ControlClient(UserKubeconfig.find(kubeconfig.toString(), Map.of()))) {
+                new KubectlApply(client)
+                        .apply(
+                                KubectlApply.read(
+                                                "the test",
+                                                "{apiVersion: v1, kind: Namespace, metadata: {name:"
+                                                        + " a}}")
+                                        .getFirst());
+            }
+            await().atMost(Duration.ofSeconds(50))
+                    .until(() -> Files.readString(log).contains("Failed to export"));
+        } finally {
+            daemon.destroyForcibly().waitFor();
+        }
+
+        assertThat(Files.readAllLines(log))
+                .extracting(line -> Document.parse(line).text("service.name"))
+                .containsOnly("portolan");
+    }
+
+    private static Process startWithJsonLog(Path log, String... arguments) throws IOException {
+        var command =
+                new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "--enable-native-access=ALL-UNNAMED",
+                        "--sun-misc-unsafe-memory-access=allow",
+                        "-Dlogback.configurationFile=src/main/resources/logback.xml",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Portolan.class.getName());
+        command.command().addAll(List.of(arguments));
+        command.environment().put("PORTOLAN_TELEMETRY_LOG_FORMAT", "json");
+        return command.redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(log.toFile())
+                .start();
     }
 }
