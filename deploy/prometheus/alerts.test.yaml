@@ -268,3 +268,20 @@ tests:
       - {alertname: PortolanDrillFailed, eval_time: 4m}
       - {alertname: PortolanDrillFailed, eval_time: 7m, exp_alerts: [{exp_labels: {severity: warning, job: portolan, namespace: shop, application: db},
           exp_annotations: {summary: "The last recovery drill of shop/db failed.", runbook_url: deploy/prometheus/runbooks/PortolanDrillFailed.md}}]}
+  # A second federation, and the link to the runbook.
+  - interval: 1m
+    external_labels: {portolan_runbooks: "https://docs.example.org/runbooks"}
+    input_series:
+      - {series: 'up{job="portolan",instance="a"}', values: 1x20}
+      - {series: 'portolan_leading{job="portolan",instance="a"}', values: 1x20}
+      - {series: 'up{job="portolan-eu",instance="b"}', values: 1x4 0x15}
+      - {series: 'portolan_leading{job="portolan-eu",instance="b"}', values: 1x4 stale}
+      - {series: 'up{job="portolan-resolvers",instance="c"}', values: 0x20}
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: PortolanDown
+        exp_alerts:
+          - exp_labels: {severity: critical, job: portolan-eu}
+            exp_annotations:
+              summary: "Prometheus reaches no Portolan control node of job portolan-eu."
+              runbook_url: https://docs.example.org/runbooks/PortolanDown.md

@@ -39,7 +39,7 @@ class AlertRulesIT {
         assertThat(alerts)
                 .isNotEmpty()
                 .doesNotHaveDuplicates()
-                .isEqualTo(matches("runbook_url: deploy/prometheus/runbooks/(\\w+)\\.md", RULES))
+                .isEqualTo(matches("runbook_url: '.*}}/(\\w+)\\.md'", RULES))
                 .isEqualTo(matches("alertname: (\\w+), eval_time: \\w+, exp_alerts: \\[\\{", TESTS))
                 .isEqualTo(matches("alertname: (\\w+), eval_time: \\w+}", TESTS))
                 .isEqualTo(matches("\\| \\[(\\w+)]", RUNBOOKS.resolve("README.md")));
@@ -60,7 +60,7 @@ class AlertRulesIT {
                         Path.of("..", "docs", "reference", "metrics.md"));
         for (Path file :
                 Stream.concat(Stream.of(RULES), files(Path.of("grafana")).stream()).toList()) {
-            assertThat(matches("(portolan_\\w+?)(?:_bucket|_count)?\\b", file))
+            assertThat(matches("(portolan_(?!runbooks)\\w+?)(?:_bucket|_count)?\\b", file))
                     .as("%s", file)
                     .isNotEmpty()
                     .isSubsetOf(documented);
