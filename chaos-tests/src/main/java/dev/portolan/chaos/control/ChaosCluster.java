@@ -13,8 +13,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -307,19 +305,9 @@ final class ChaosCluster implements AutoCloseable {
                                         : dialAddress(node, peer)),
                 switch (engine) {
                     case EMBEDDED -> formatPeers(ALL_NODES, peer -> dialAddress(node, peer));
-                    case ETCD ->
-                            formatPeers(
-                                    etcdMembersInDialOrder(node),
-                                    member -> dialAddress(node, member));
+                    case ETCD -> formatPeers(partnersOf(node), member -> dialAddress(node, member));
                     case ATOMIX -> "";
                 });
-    }
-
-    /** Gives each node another first member, so that every member has a client. */
-    private List<Integer> etcdMembersInDialOrder(int node) {
-        List<Integer> members = new ArrayList<>(partnersOf(node));
-        Collections.rotate(members, node);
-        return members;
     }
 
     private ChaosNetwork.Address dialAddress(int from, int to) {

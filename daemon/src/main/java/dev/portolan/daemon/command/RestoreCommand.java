@@ -13,6 +13,7 @@ import dev.portolan.daemon.node.ControlNodeLayout;
 import dev.portolan.daemon.node.ControlWiring;
 import dev.portolan.daemon.node.DataDirectory;
 import dev.portolan.daemon.node.EncryptionKeyFile;
+import dev.portolan.daemon.node.PkiDirectory;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 
@@ -122,6 +123,10 @@ final class RestoreCommand implements Callable<Integer> {
                             + " and move this directory away");
         }
         DataDirectory.check(config);
-        return EtcdBackups.restore(backup, age, ControlWiring.etcd(config));
+        return EtcdBackups.restore(
+                backup,
+                age,
+                ControlWiring.etcd(config),
+                PkiDirectory.fingerprint(config).orElseThrow());
     }
 }

@@ -5,15 +5,19 @@ import static dev.portolan.config.PortolanConfig.Engine.EMBEDDED;
 import static dev.portolan.config.PortolanConfig.Engine.ETCD;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.config.PortolanConfig.Engine;
+import dev.portolan.control.engines.ControlNode;
+import dev.portolan.control.engines.ControlOptions;
 import dev.portolan.control.engines.LocalEtcdCluster;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.KubectlApply;
 import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.federation.ConfiguredNode.CommandResult;
 import dev.portolan.daemon.node.ComponentLifecycle;
+import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.model.fixture.LoopbackPorts;
@@ -31,6 +35,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -76,8 +81,27 @@ class EngineMigrationIT {
             CommandResult restored = ConfiguredNode.run(restore);
             assertThat(restored.exitCode()).as(restored.output()).isZero();
             assertThat(ConfiguredNode.run(restore).exitCode()).as("a second restore").isNotZero();
+            if (ROUTE.get(step) == ETCD) {
+                assertRefusesAnotherAuthority("/step-" + step);
+            }
             backup = runNodeAndBackUp(settings, step);
         }
+    }
+
+    /** The first node on a restored prefix must not be able to claim it for another CA. */
+    private void assertRefusesAnotherAuthority(String prefix) {
+        NodeAddress self = NodeAddress.parse("stranger=127.0.0.1:1");
+        ControlOptions options =
+                ControlOptions.of(
+                                "portolan",
+                                self.node(),
+                                List.of(self),
+                                directory.resolve("stranger"),
+                                InstantSource.system())
+                        .withEtcd(etcd.options().withPrefix(prefix))
+                        .withFederationId("another");
+        assertThatThrownBy(() -> ControlNode.start(options).close())
+                .hasMessageContaining("another CA");
     }
 
     private Path writeSettings(Path data, int step) throws IOException {

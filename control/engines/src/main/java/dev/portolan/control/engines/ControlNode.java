@@ -123,8 +123,13 @@ public final class ControlNode implements AutoCloseable {
         }
     }
 
+    /** Returns the nodes that an upgrade or a key rotation must wait for. */
     private List<String> nodeNames() {
-        return cluster.nodes().nodes().stream().map(node -> node.address().node().value()).toList();
+        return log instanceof EtcdCommandLog etcd
+                ? etcd.knownNodeNames()
+                : cluster.nodes().nodes().stream()
+                        .map(node -> node.address().node().value())
+                        .toList();
     }
 
     /**
@@ -294,7 +299,8 @@ public final class ControlNode implements AutoCloseable {
     }
 
     /**
-     * Stops the node without notifying its peers, as a crash would. Acknowledged writes are kept.
+     * Stops the node without handing over its leadership, as a crash would. Acknowledged writes are
+     * kept.
      */
     @Override
     public void close() {

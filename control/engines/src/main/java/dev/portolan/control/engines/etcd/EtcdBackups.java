@@ -11,6 +11,7 @@ import dev.portolan.control.store.state.StateFormatException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** The transfer of a whole state into or out of etcd, without a running node. */
@@ -25,10 +26,12 @@ public final class EtcdBackups {
      *
      * @param age the age of the backup, which determines how far the revision jumps; see {@link
      *     RestoredState}
+     * @param federationId the fingerprint of the CA that the nodes must have
      * @return the initial state of the new cluster
      * @throws BackupException if the prefix is in use or etcd fails
      */
-    public static FederationState restore(Backup backup, Duration age, EtcdOptions options) {
+    public static FederationState restore(
+            Backup backup, Duration age, EtcdOptions options, String federationId) {
         FederationState state = RestoredState.from(backup.state(), age);
         Instant now = backup.metadata().takenAt().plus(age);
         EtcdKeys keys = new EtcdKeys(options.prefix());
@@ -36,7 +39,12 @@ public final class EtcdBackups {
                         options,
                         etcd ->
                                 EtcdIdentity.create(
-                                        etcd, keys, backup.metadata().cluster(), state, now))
+                                        etcd,
+                                        keys,
+                                        backup.metadata().cluster(),
+                                        Optional.of(federationId),
+                                        state,
+                                        now))
                 .isEmpty()) {
             throw new BackupException(
                     ("the etcd prefix %s is not empty: a restore starts a new control cluster."

@@ -188,17 +188,12 @@ final class EtcdConnection implements AutoCloseable {
 
     /** Renews a lease, and returns false if it has expired. */
     boolean renewLease(long lease) {
-        return call(
-                () ->
-                        client.getLeaseClient()
-                                .keepAliveOnce(lease)
-                                .thenApply(_ -> true)
-                                .exceptionallyCompose(error ->
-                                        String.valueOf(error.getMessage())
-                                                        .contains("lease not found")
-                                                ? CompletableFuture.completedFuture(false)
-                                                : CompletableFuture.failedFuture(error)),
-                timeout);
+        return callOnLease(() -> client.getLeaseClient().keepAliveOnce(lease));
+    }
+
+    /** Ends a lease and deletes its keys, unless it has expired. */
+    void revokeLease(long lease) {
+        var _ = callOnLease(() -> client.getLeaseClient().revoke(lease));
     }
 
     /** Returns empty if etcd does not reveal its Raft log to this client. */
@@ -307,6 +302,20 @@ final class EtcdConnection implements AutoCloseable {
     private Result get(String key, GetOption option, Duration limit) {
         GetResponse response = call(() -> client.getKVClient().get(bytes(key), option), limit);
         return new Result(response.getKvs(), response.getHeader());
+    }
+
+    /** Returns false if etcd does not have the lease. */
+    private boolean callOnLease(Supplier<CompletableFuture<?>> send) {
+        return call(
+                () ->
+                        send.get()
+                                .thenApply(_ -> true)
+                                .exceptionallyCompose(error ->
+                                        String.valueOf(error.getMessage())
+                                                        .contains("lease not found")
+                                                ? CompletableFuture.completedFuture(false)
+                                                : CompletableFuture.failedFuture(error)),
+                timeout);
     }
 
     private Duration writeTimeout() {

@@ -2,10 +2,12 @@ package dev.portolan.control.engines.etcd;
 
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
-/** A dialer that takes etcd's endpoints in turn. Not thread-safe. */
+/** A dialer that takes etcd's endpoints in turn. Thread-safe. */
 final class EtcdEndpoints {
     static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
@@ -16,7 +18,7 @@ final class EtcdEndpoints {
 
     private final EtcdOptions options;
     private final Duration timeout;
-    private int next;
+    private final AtomicInteger next = new AtomicInteger();
 
     /** Creates a dialer whose connections allow {@code timeout} for a small read. */
     EtcdEndpoints(EtcdOptions options, Duration timeout) {
@@ -24,10 +26,15 @@ final class EtcdEndpoints {
         this.timeout = timeout;
     }
 
+    /** Makes an endpoint the next to be tried. */
+    void prefer(URI endpoint) {
+        next.set(options.endpoints().indexOf(endpoint));
+    }
+
     /** Connects to the next endpoint and passes the connection on. Closes it if that fails. */
     <T> T connect(Function<EtcdConnection, T> use) {
-        URI endpoint = options.endpoints().get(next);
-        next = (next + 1) % options.endpoints().size();
+        List<URI> all = options.endpoints();
+        URI endpoint = all.get(next.getAndUpdate(index -> (index + 1) % all.size()));
         EtcdConnection connection = new EtcdConnection(options, endpoint, timeout);
         try {
             return use.apply(connection);

@@ -28,7 +28,8 @@ record EtcdIdentity(int format, String cluster, String uid) {
     static EtcdIdentity readOrCreate(
             EtcdConnection etcd, EtcdKeys keys, String cluster, Instant now) {
         return read(etcd, keys)
-                .or(() -> create(etcd, keys, cluster, FederationState.empty(), now))
+                .or(() ->
+                        create(etcd, keys, cluster, Optional.empty(), FederationState.empty(), now))
                 .or(() -> read(etcd, keys))
                 .orElseThrow(() ->
                         EtcdException.unavailable(
@@ -41,12 +42,14 @@ record EtcdIdentity(int format, String cluster, String uid) {
      * Writes the first state into an unused prefix. The identity comes with the last transaction,
      * so nodes refuse the prefix until the state is complete.
      *
+     * @param authority the fingerprint of the CA; if empty, the first node records its own
      * @return empty if the prefix has an identity already
      */
     static Optional<EtcdIdentity> create(
             EtcdConnection etcd,
             EtcdKeys keys,
             String cluster,
+            Optional<String> authority,
             FederationState state,
             Instant now) {
         // In this order, the keys of a node that starts at the same time do not count as foreign.
@@ -69,6 +72,7 @@ record EtcdIdentity(int format, String cluster, String uid) {
                                 .add(first, last)
                                 .put(keys.origin(), EtcdValue.toJson(origin))
                                 .put(keys.identity(), EtcdValue.toJson(identity)))
+                .map(last -> authority.map(id -> last.put(keys.authority(), id)).orElse(last))
                 .flatMap(etcd::commit)
                 .map(_ -> identity);
     }
@@ -83,8 +87,8 @@ record EtcdIdentity(int format, String cluster, String uid) {
     }
 
     /**
-     * Requires that all nodes have the same CA, which tells federations of the same name apart. The
-     * first node records its CA.
+     * Requires that all nodes have the same CA, which tells federations of the same name apart. A
+     * restore records the CA; otherwise the first node does.
      */
     static void requireAuthority(EtcdConnection etcd, EtcdKeys keys, String fingerprint) {
         if (!etcd.contains(keys.authority())) {

@@ -73,6 +73,14 @@ record EtcdKeys(String prefix) {
         return leased() + "nodes/" + name.value();
     }
 
+    String known() {
+        return leased() + "known/";
+    }
+
+    String known(NodeName name) {
+        return known() + name.value();
+    }
+
     /** Returns the first key after all that begin with a path ending in a slash. */
     static String endOf(String path) {
         return path.substring(0, path.length() - 1) + (char) ('/' + 1);

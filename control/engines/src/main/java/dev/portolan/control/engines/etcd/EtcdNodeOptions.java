@@ -2,6 +2,7 @@ package dev.portolan.control.engines.etcd;
 
 import dev.portolan.model.control.NodeAddress;
 
+import java.net.URI;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -28,6 +29,14 @@ public record EtcdNodeOptions(
     Duration leaseDuration() {
         return Duration.ofSeconds(
                 Math.max(MIN_LEASE_SECONDS, Math.ceilDiv(2 * electionTimeout.toMillis(), 1000)));
+    }
+
+    /**
+     * Returns the member to try first. Nodes differ in it, so that one failure stalls only some.
+     */
+    URI firstEndpoint() {
+        return etcd.endpoints()
+                .get(Math.floorMod(self.node().value().hashCode(), etcd.endpoints().size()));
     }
 
     EtcdKeys keys() {

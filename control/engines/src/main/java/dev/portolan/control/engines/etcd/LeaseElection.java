@@ -1,5 +1,7 @@
 package dev.portolan.control.engines.etcd;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+
 import dev.portolan.control.raft.disk.FatalHandler;
 import dev.portolan.control.store.log.LeadershipNotifier;
 import dev.portolan.model.control.Leadership;
@@ -27,12 +29,15 @@ final class LeaseElection implements AutoCloseable {
      */
     private static final int MAX_RENEWALS_WITHOUT_NAME = 5 * RENEWALS_PER_LEASE;
 
-    private static final long NO_LEASE = 0;
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     private final EtcdNodeOptions options;
     private final EtcdKeys keys;
     private final EtcdSession session;
     private final FatalHandler fatalHandler;
+    private final EtcdLease lease;
+    private final HedgedRenewals hedgedRenewals;
+    private final KnownNodeKey knownKey;
     private final LeadershipNotifier leadership = new LeadershipNotifier();
     private final CompletableFuture<Boolean> registered = new CompletableFuture<>();
     private final Thread thread =
@@ -43,15 +48,21 @@ final class LeaseElection implements AutoCloseable {
     private Optional<EntryId> wonElection = Optional.empty();
     // owned by the thread
     private final WarningThrottle warnings = new WarningThrottle();
-    private long lease = NO_LEASE;
-    private long leaseEndNanos = System.nanoTime();
+
     private int renewalsWithoutName;
 
-    LeaseElection(EtcdNodeOptions options, EtcdSession session, FatalHandler fatalHandler) {
+    LeaseElection(
+            EtcdNodeOptions options,
+            EtcdSession session,
+            EtcdEndpoints endpoints,
+            FatalHandler fatalHandler) {
         this.options = options;
         this.keys = options.keys();
         this.session = session;
         this.fatalHandler = fatalHandler;
+        this.lease = new EtcdLease(options.leaseDuration());
+        this.hedgedRenewals = new HedgedRenewals(options, lease, endpoints);
+        this.knownKey = new KnownNodeKey(options);
     }
 
     /**
@@ -62,6 +73,7 @@ final class LeaseElection implements AutoCloseable {
      */
     void start() {
         thread.start();
+        hedgedRenewals.start();
         if (!registered.join()) {
             throw duplicateName();
         }
@@ -82,9 +94,15 @@ final class LeaseElection implements AutoCloseable {
 
     @Override
     public void close() {
+        if (closed) {
+            return;
+        }
         closed = true;
         leadership.close();
+        hedgedRenewals.close();
         thread.interrupt();
+        Uninterruptibles.joinUninterruptibly(thread, CLOSE_TIMEOUT);
+        knownKey.delete(session.connection());
     }
 
     private synchronized void setWonElection(Optional<EntryId> election) {
@@ -98,7 +116,7 @@ final class LeaseElection implements AutoCloseable {
         try {
             while (!closed && renewalsWithoutName < MAX_RENEWALS_WITHOUT_NAME) {
                 tryStep();
-                if (System.nanoTime() - leaseEndNanos > 0) {
+                if (lease.mayHaveExpired()) {
                     setWonElection(Optional.empty());
                 }
                 Thread.sleep(interval);
@@ -130,10 +148,14 @@ final class LeaseElection implements AutoCloseable {
     }
 
     private void step(EtcdConnection etcd) {
-        renewLease(etcd);
+        if (!lease.renew(etcd)) {
+            LOG.warn("event=etcd_lease_expired node={}", options.self().node());
+            setWonElection(Optional.empty());
+        }
         LeasedKeys current = LeasedKeys.read(etcd, keys);
         lastSeen = current;
-        boolean holdsLeaderKey = current.leader().filter(key -> key.lease() == lease).isPresent();
+        boolean holdsLeaderKey =
+                current.leader().filter(key -> key.lease() == lease.id()).isPresent();
         if (!holdsLeaderKey) {
             setWonElection(Optional.empty());
         }
@@ -142,23 +164,11 @@ final class LeaseElection implements AutoCloseable {
             return;
         }
         renewalsWithoutName = 0;
+        knownKey.maintain(etcd, current);
         registered.complete(true);
         if (current.leader().isEmpty() || (holdsLeaderKey && leadership.leaderTerm().isEmpty())) {
             campaign(etcd, current);
         }
-    }
-
-    private void renewLease(EtcdConnection etcd) {
-        long sentNanos = System.nanoTime();
-        if (lease != NO_LEASE && !etcd.renewLease(lease)) {
-            LOG.warn("event=etcd_lease_expired node={}", options.self().node());
-            lease = NO_LEASE;
-            setWonElection(Optional.empty());
-        }
-        if (lease == NO_LEASE) {
-            lease = etcd.grantLease(options.leaseDuration());
-        }
-        leaseEndNanos = sentNanos + options.leaseDuration().toNanos();
     }
 
     /** Returns false if another lease holds this node's name. */
@@ -166,12 +176,12 @@ final class LeaseElection implements AutoCloseable {
         EtcdValue holder = current.nodes().get(options.self().node());
         String key = keys.node(options.self().node());
         return holder != null
-                ? holder.lease() == lease
+                ? holder.lease() == lease.id()
                 : etcd.commit(
                                 new EtcdTransaction()
                                         .ifPresent(keys.identity())
                                         .ifAbsent(key)
-                                        .put(key, LeasedKeys.format(options.self()), lease))
+                                        .put(key, LeasedKeys.format(options.self()), lease.id()))
                         .isPresent();
     }
 
@@ -185,7 +195,7 @@ final class LeaseElection implements AutoCloseable {
         EtcdTransaction takeKey =
                 new EtcdTransaction()
                         .ifUnchanged(keys.leader(), current.leaderModRevision())
-                        .put(keys.leader(), options.self().node().value(), lease);
+                        .put(keys.leader(), options.self().node().value(), lease.id());
         Optional<StoredLog.Head> head = new StoredLog(etcd, keys).append(position, entry, takeKey);
         if (head.isPresent()) {
             session.awaitApplied(etcd, head.get().index(), options.leaseDuration());

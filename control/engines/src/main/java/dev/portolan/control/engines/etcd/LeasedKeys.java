@@ -13,21 +13,29 @@ import java.util.TreeMap;
  *
  * @param leader holds the name of the node that leads, or is asked to
  * @param nodes the key of each running node, which holds its address
+ * @param known the {@link KnownNodeKey} of each node that runs, or has lately gone silent
  */
-record LeasedKeys(Optional<EtcdValue> leader, SortedMap<NodeName, EtcdValue> nodes) {
-    static final LeasedKeys NONE = new LeasedKeys(Optional.empty(), new TreeMap<>());
+record LeasedKeys(
+        Optional<EtcdValue> leader,
+        SortedMap<NodeName, EtcdValue> nodes,
+        SortedMap<NodeName, EtcdValue> known) {
+    static final LeasedKeys NONE =
+            new LeasedKeys(Optional.empty(), new TreeMap<>(), new TreeMap<>());
 
     static LeasedKeys read(EtcdConnection etcd, EtcdKeys keys) {
         Optional<EtcdValue> leader = Optional.empty();
         SortedMap<NodeName, EtcdValue> nodes = new TreeMap<>();
+        SortedMap<NodeName, EtcdValue> known = new TreeMap<>();
         for (EtcdValue value : etcd.listSmall(keys.leased())) {
             if (value.key().equals(keys.leader())) {
                 leader = Optional.of(value);
+            } else if (value.key().startsWith(keys.known())) {
+                known.put(addressIn(value).node(), value);
             } else {
                 nodes.put(addressIn(value).node(), value);
             }
         }
-        return new LeasedKeys(leader, nodes);
+        return new LeasedKeys(leader, nodes, known);
     }
 
     static String format(NodeAddress address) {

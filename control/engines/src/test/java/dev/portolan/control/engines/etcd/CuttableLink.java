@@ -10,12 +10,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A TCP proxy to etcd that can drop all connections and refuse new ones. */
+/**
+ * A TCP proxy to etcd that can drop all connections and refuse new ones, or discard all traffic.
+ */
 final class CuttableLink implements AutoCloseable {
     private final ServerSocket listener = new ServerSocket(0, 64, InetAddress.getLoopbackAddress());
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private final URI target;
     private boolean isCut; // guarded by this
+    private volatile boolean isSilent;
 
     CuttableLink(URI target) throws IOException {
         this.target = target;
@@ -34,6 +37,15 @@ final class CuttableLink implements AutoCloseable {
         for (Socket socket : sockets) {
             socket.close();
         }
+    }
+
+    /** Keeps connections open and accepts new ones, but forwards nothing from now on. */
+    void silence() {
+        isSilent = true;
+    }
+
+    boolean isUsed() {
+        return !sockets.isEmpty();
     }
 
     synchronized void heal() {
@@ -77,7 +89,10 @@ final class CuttableLink implements AutoCloseable {
     private void forward(Socket from, Socket to) {
         try (from;
                 to) {
-            from.getInputStream().transferTo(to.getOutputStream());
+            byte[] buffer = new byte[16_384];
+            for (int size; (size = from.getInputStream().read(buffer)) >= 0; ) {
+                to.getOutputStream().write(buffer, 0, isSilent ? 0 : size);
+            }
         } catch (IOException reset) {
             // Closing both sockets passes the reset on.
         } finally {

@@ -1,8 +1,10 @@
 package dev.portolan.control.engines.etcd;
 
 import static dev.portolan.control.engines.etcd.EtcdTestbed.assertFails;
+import static dev.portolan.control.engines.etcd.EtcdTestbed.encryption;
 import static dev.portolan.control.engines.etcd.EtcdTestbed.eventually;
 import static dev.portolan.control.engines.etcd.EtcdTestbed.isLeader;
+import static dev.portolan.control.engines.etcd.EtcdTestbed.names;
 import static dev.portolan.control.engines.etcd.EtcdTestbed.read;
 import static dev.portolan.control.engines.etcd.EtcdTestbed.write;
 import static dev.portolan.control.store.ResourceStoreContract.configMapKey;
@@ -12,19 +14,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.control.engines.ControlNode;
-import dev.portolan.control.store.encryption.EncryptionStatus;
 import dev.portolan.control.store.encryption.SecretKeyset;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.ControlCluster;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
 import dev.portolan.model.control.Term;
-import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoreException.Reason;
-import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore;
@@ -37,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 
 /** Tests leases, leadership and the list of nodes with a real etcd. */
@@ -186,19 +184,5 @@ class EtcdLeadershipIT {
             eventually(() -> assertThat(read(node, "refused")).isEmpty());
             assertThat(node.store().revision()).isEqualTo(revision);
         }
-    }
-
-    private static EncryptionStatus encryption(ControlNode node) {
-        return EncryptionStatus.of(
-                node.state()
-                        .get(EncryptionStatus.KEY)
-                        .map(StoredObject::content)
-                        .orElseGet(Document::empty));
-    }
-
-    private static List<String> names(ControlNode node) {
-        return node.cluster().nodes().nodes().stream()
-                .map(each -> each.address().node().value())
-                .toList();
     }
 }

@@ -114,7 +114,7 @@ class EtcdRefusalsIT {
         Backup backup = EtcdBackups.read(used, InstantSource.system());
         long revision = bed.etcdRevision();
 
-        assertThatThrownBy(() -> EtcdBackups.restore(backup, Duration.ZERO, used))
+        assertThatThrownBy(() -> EtcdBackups.restore(backup, Duration.ZERO, used, "our CA"))
                 .isInstanceOf(BackupException.class)
                 .hasMessageContaining("/used is not empty");
         assertThat(bed.etcdRevision()).isEqualTo(revision);

@@ -175,7 +175,7 @@ class EtcdRestoreIT {
         assertThat(node.store().get(configMapKey("kept"), ReadConsistency.LOCAL)).isPresent();
         assertThat(bed.etcdctl("get", "--prefix", "/")).isEmpty();
 
-        EtcdBackups.restore(backup, Duration.ZERO, bed.etcd.options());
+        EtcdBackups.restore(backup, Duration.ZERO, bed.etcd.options(), "our CA");
 
         eventually(() ->
                 assertFails(() -> read(node, "kept"), Reason.UNAVAILABLE, "restart the node"));

@@ -65,7 +65,8 @@ class EtcdSpaceIT {
                     EtcdBackups.restore(
                             EtcdBackups.read(bed.etcd.options(), InstantSource.system()),
                             Duration.ZERO,
-                            elsewhere);
+                            elsewhere,
+                            "our CA");
             ControlNode moved = bed.start(bed.options("moved", elsewhere));
 
             assertThat(

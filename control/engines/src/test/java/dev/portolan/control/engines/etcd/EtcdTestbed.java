@@ -11,10 +11,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.portolan.control.engines.ControlNode;
 import dev.portolan.control.engines.ControlOptions;
 import dev.portolan.control.engines.LocalEtcdCluster;
+import dev.portolan.control.store.encryption.EncryptionStatus;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.fixture.ExternalPrograms;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoreException;
@@ -157,6 +159,20 @@ final class EtcdTestbed implements AutoCloseable {
         return node.store()
                 .get(configMapKey(name), ReadConsistency.LINEARIZABLE)
                 .map(object -> object.content().text("data", "value"));
+    }
+
+    static EncryptionStatus encryption(ControlNode node) {
+        return EncryptionStatus.of(
+                node.state()
+                        .get(EncryptionStatus.KEY)
+                        .map(StoredObject::content)
+                        .orElseGet(Document::empty));
+    }
+
+    static List<String> names(ControlNode node) {
+        return node.cluster().nodes().nodes().stream()
+                .map(each -> each.address().node().value())
+                .toList();
     }
 
     static boolean isLeader(ControlNode node) {
