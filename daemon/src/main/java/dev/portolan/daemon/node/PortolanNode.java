@@ -19,7 +19,7 @@ import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.control.engines.ControlNode;
-import dev.portolan.control.store.QuotaStore;
+import dev.portolan.control.store.QuotaEnforcer;
 import dev.portolan.daemon.cluster.InformerKubernetesSource;
 import dev.portolan.daemon.telemetry.NodeTelemetry;
 import dev.portolan.discovery.member.SlowStart;
@@ -162,14 +162,15 @@ public final class PortolanNode implements AutoCloseable {
         NodeTelemetry telemetry =
                 lifecycle.add("telemetry", new NodeTelemetry(config, control, clock));
         PrometheusMeterRegistry registry = telemetry.registry();
-        QuotaStore clientStore =
+        QuotaEnforcer quota =
                 StorageQuotas.enforce(config.storage(), control, telemetry.clientStore());
+        ResourceStore clientStore = quota.limitedStore();
         SchedulingLoopDriver placementDriver =
                 lifecycle.add(
                         "placement",
                         new SchedulingLoopDriver(
                                 store,
-                                clientStore.limiting(telemetry.committer()),
+                                quota.limiting(telemetry.committer()),
                                 control.leadership(),
                                 telemetry.events(),
                                 telemetry.timed(Scheduler.standard()),

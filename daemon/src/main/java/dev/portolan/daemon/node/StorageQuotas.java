@@ -2,7 +2,7 @@ package dev.portolan.daemon.node;
 
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.control.engines.ControlNode;
-import dev.portolan.control.store.QuotaStore;
+import dev.portolan.control.store.QuotaEnforcer;
 import dev.portolan.control.store.state.StorageUsage;
 import dev.portolan.model.resource.ResourceStore;
 
@@ -10,9 +10,9 @@ import dev.portolan.model.resource.ResourceStore;
 final class StorageQuotas {
     private StorageQuotas() {}
 
-    static QuotaStore enforce(
+    static QuotaEnforcer enforce(
             PortolanConfig.Storage limits, ControlNode control, ResourceStore store) {
-        return new QuotaStore(
+        return new QuotaEnforcer(
                 store, control::state, amount(limits.namespace()), amount(limits.total()));
     }
 

@@ -5,6 +5,7 @@ import dev.portolan.api.listener.RequestTracer;
 import dev.portolan.api.listener.ServingEndpoint;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.control.engines.ControlNode;
+import dev.portolan.control.store.InterceptedStore;
 import dev.portolan.members.apply.MemberWriteObserver;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.placement.PlacementDecider;

@@ -4,6 +4,7 @@ import dev.portolan.api.kube.protocol.ApiRequest;
 import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.listener.RequestTracer;
 import dev.portolan.api.security.UserIdentity;
+import dev.portolan.control.store.InterceptedStore;
 import dev.portolan.dns.plugin.trace.ZipkinFormat;
 import dev.portolan.members.apply.MemberWriteObserver;
 import dev.portolan.model.cluster.ClusterName;

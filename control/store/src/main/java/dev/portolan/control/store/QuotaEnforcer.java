@@ -7,15 +7,9 @@ import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
-import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.ResourceList;
 import dev.portolan.model.resource.ResourceStore;
-import dev.portolan.model.resource.ResourceStore.Subscription;
-import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.resource.WatchListener;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
 
@@ -26,14 +20,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The store as API clients see it: it refuses writes that grow a namespace or the whole store
+ * The storage limits for API clients. Refuses writes that grow a namespace or the whole store
  * beyond its limit. Deletes, shrinking updates, cluster-scoped objects and {@code portolan-system}
  * are never refused.
  *
  * <p>As in etcd, the check runs before the write enters the log. It counts this node's writes in
  * flight, so only concurrent writes on other nodes can overshoot a limit. Thread-safe.
  */
-public final class QuotaStore implements ResourceStore {
+public final class QuotaEnforcer {
     /**
      * The growth allowed during deletion, for a deletion timestamp or an entry in managedFields.
      */
@@ -48,7 +42,7 @@ public final class QuotaStore implements ResourceStore {
     private final Map<Namespace, Amount> inFlight = new HashMap<>();
 
     /** Wraps {@code store}, whose newest local state {@code states} supplies. */
-    public QuotaStore(
+    public QuotaEnforcer(
             ResourceStore store,
             Supplier<FederationState> states,
             Amount namespaceLimit,
@@ -60,10 +54,14 @@ public final class QuotaStore implements ResourceStore {
     }
 
     /**
-     * @throws StoreException with {@code QUOTA_EXCEEDED} if the transaction does not fit
+     * Returns the store for clients, whose writes fail with {@code QUOTA_EXCEEDED} if they do not
+     * fit.
      */
-    @Override
-    public WriteOutcome write(List<Write> transaction) {
+    public ResourceStore limitedStore() {
+        return new InterceptedStore(store, this::write);
+    }
+
+    private WriteOutcome write(List<Write> transaction) {
         Map<Namespace, Amount> growth = new HashMap<>();
         for (Write write : transaction) {
             Amount amount = charge(write);
@@ -81,9 +79,9 @@ public final class QuotaStore implements ResourceStore {
 
     /**
      * Applies the storage limits to the scheduler, which stores its decisions (plans) as Placements
-     * without passing through this store. Up to twice the byte limits, no plan is refused here.
-     * Beyond that, plans that add a Placement or dependencies fail with {@code QUOTA_EXCEEDED};
-     * existing workloads still scale and fail over.
+     * without passing through {@link #limitedStore}. Up to twice the byte limits, no plan is
+     * refused here. Beyond that, plans that add a Placement or dependencies fail with {@code
+     * QUOTA_EXCEEDED}; existing workloads still scale and fail over.
      */
     public PlanCommitter limiting(PlanCommitter committer) {
         return commit -> {
@@ -206,36 +204,5 @@ public final class QuotaStore implements ResourceStore {
                         + usage
                         + "; delete objects, or ask an administrator to raise "
                         + setting);
-    }
-
-    @Override
-    public Revision revision() {
-        return store.revision();
-    }
-
-    @Override
-    public Optional<StoredObject> get(ResourceKey key, ReadConsistency level) {
-        return store.get(key, level);
-    }
-
-    @Override
-    public ResourceList list(ResourceType type, Namespace namespace, ReadConsistency level) {
-        return store.list(type, namespace, level);
-    }
-
-    @Override
-    public ResourceList listAt(ResourceType type, Namespace namespace, Revision revision) {
-        return store.listAt(type, namespace, revision);
-    }
-
-    @Override
-    public List<ResourceType> types() {
-        return store.types();
-    }
-
-    @Override
-    public Subscription watch(
-            List<ResourceType> types, Namespace namespace, Revision from, WatchListener listener) {
-        return store.watch(types, namespace, from, listener);
     }
 }

@@ -10,6 +10,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.Write;
@@ -25,14 +26,15 @@ import java.util.Optional;
  * Placements up to twice the byte limit; beyond that it may only change existing ones, so that
  * running workloads still scale and fail over.
  */
-final class QuotaStoreTest {
+final class QuotaEnforcerTest {
     private final InMemoryStore unlimitedStore = new InMemoryStore();
-    private final QuotaStore store =
-            new QuotaStore(
+    private final QuotaEnforcer quota =
+            new QuotaEnforcer(
                     unlimitedStore,
                     () -> unlimitedStore.stateAt(ReadConsistency.LOCAL),
                     new Amount(2, 10_000),
                     new Amount(100, 15_000));
+    private final ResourceStore store = quota.limitedStore();
 
     @Test
     void aFullNamespaceRefusesObjectsUntilOneIsDeleted() {
@@ -88,7 +90,7 @@ final class QuotaStoreTest {
     @Test
     void farAboveTheLimitOnlyExistingPlacementsChange() {
         var committed = new PlanCommitter.Committed(Revision.ZERO);
-        PlanCommitter committer = store.limiting(_ -> committed);
+        PlanCommitter committer = quota.limiting(_ -> committed);
         var placement = new ResourceKey(ResourceType.PLACEMENTS, Namespace.of("shop"), "a");
         var commit =
                 new PlanCommitter.Commit(

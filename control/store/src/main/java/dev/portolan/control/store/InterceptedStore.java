@@ -1,4 +1,4 @@
-package dev.portolan.daemon.telemetry;
+package dev.portolan.control.store;
 
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** A store that passes each transaction to {@code writer}, and everything else to {@code store}. */
-record InterceptedStore(ResourceStore store, Function<List<Write>, WriteOutcome> writer)
+public record InterceptedStore(ResourceStore store, Function<List<Write>, WriteOutcome> writer)
         implements ResourceStore {
     @Override
     public WriteOutcome write(List<Write> transaction) {
