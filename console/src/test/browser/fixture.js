@@ -2,8 +2,12 @@
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { createInterface } from "node:readline";
 import { after, afterEach } from "node:test";
+import { setTimeout } from "node:timers/promises";
 import { chromium } from "playwright-core";
 
 const TIMEOUT_MILLIS = 90_000;
@@ -11,12 +15,14 @@ const TIMEOUT_MILLIS = 90_000;
 export const settings = JSON.parse(process.env.CONSOLE_TEST);
 
 const browser = await chromium.launch({ executablePath: settings.chromium, args: ["--disable-gpu"] });
+const scratch = mkdtempSync(`${tmpdir()}/portolan-browser-`);
 const commands = [];
 const violations = [];
 
 after(async () => {
   commands.forEach((command) => command.kill());
   await browser.close();
+  rmSync(scratch, { recursive: true });
 });
 
 // Every test also fails on a script error, a blocked resource, or a request to another host.
@@ -28,20 +34,30 @@ export const addMembers = (items) => console.log(`@members ${JSON.stringify({ it
 
 export const fault = (command) => console.log(`@fault ${command}`);
 
-/** Runs `portolan console` for a user. `link()` returns the link that it printed, and then asks for new ones. */
+/**
+ * Runs `portolan console` for a user. `link()` returns the link that it printed, and then asks for new ones.
+ * `browserArguments()` returns the command line of the browser that it started, which is a script here.
+ */
 export function startConsole(user) {
   const [java, ...options] = settings.portolan;
-  const flags = [
-    "--no-browser",
-    `--kubeconfig=${settings.kubeconfigs[user]}`,
-    `--console-port=${settings.consolePort}`,
-  ];
-  const command = spawn(java, [...options, "console", ...flags], { stdio: ["pipe", "pipe", "inherit"] });
+  const folder = mkdtempSync(`${scratch}/${user}`);
+  for (const opener of ["xdg-open", "open"]) {
+    writeFileSync(`${folder}/${opener}`, `#!/bin/sh\necho "$*" >"${folder}/arguments"\n`, { mode: 0o700 });
+  }
+
+  const env = { ...process.env, PATH: `${folder}:${process.env.PATH}` };
+  const flags = [`--kubeconfig=${settings.kubeconfigs[user]}`, `--console-port=${settings.consolePort}`];
+  const command = spawn(java, [...options, "console", ...flags], { env, stdio: ["pipe", "pipe", "inherit"] });
   commands.push(command);
   const lines = createInterface(command.stdout)[Symbol.asyncIterator]();
   let printed = 0;
   return {
-    stop: () => command.kill(),
+    async browserArguments() {
+      const read = () => readFileSync(`${folder}/arguments`, { encoding: "utf8", flag: "a+" });
+      for (const deadline = Date.now() + TIMEOUT_MILLIS; !read() && Date.now() < deadline;) await setTimeout(50);
+      return read().trim();
+    },
+    stop: () => (command.kill(), once(command, "exit")),
     async link() {
       if (printed++) command.stdin.write("\n");
       const { value } = await lines.next();

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { test } from "node:test";
 import { apply, open, row, screenshot, settings, show, startConsole, text } from "./fixture.js";
 
@@ -9,6 +9,7 @@ const MARKUP = `<img src=x onerror="document.title='hacked'"><script>alert(1)</s
 const [admin, tenant] = [startConsole("admin"), startConsole("tenant")];
 const firstLink = await admin.link();
 const page = await open(firstLink);
+const redirect = await admin.browserArguments();
 
 test("a link signs in one browser, and leaves no secret in the address bar", async () => {
   await page.locator(".user", { hasText: "demo" }).waitFor();
@@ -19,6 +20,16 @@ test("a link signs in one browser, and leaves no secret in the address bar", asy
   await second.goto(await admin.link());
   await row(second, "Members", "gcp-tokyo");
   await second.close();
+});
+
+test("the browser gets the link in a private file, and not on its command line", async () => {
+  const file = await tenant.browserArguments();
+  assert.match(file, /^\/[^#]+\.html$/);
+  assert.equal(statSync(file).mode & 0o777, 0o600);
+  await tenant.link();
+  const redirected = await open(`file://${file}`, { watched: false });
+  await redirected.locator(".user", { hasText: "tina" }).waitFor();
+  await redirected.close();
 });
 
 test("members are on the map, with health, free capacity and latency", async () => {
@@ -76,7 +87,7 @@ test("the DNS answer depends on the place", async () => {
   await row(page, "Exporting members", "aws-frankfurt", /In the answer/, /\d ms away/);
   await screenshot(page, "dns");
   await show(page, "dns?name=missing.boutique.svc.clusterset.local");
-  await text(page, "NXDOMAIN");
+  await text(page, "no member exports the service");
 });
 
 test("the keyboard reaches views, filters, rows and markers", async () => {
@@ -145,7 +156,7 @@ test("a viewer of one namespace gets that namespace, and nothing else", async ()
   await viewer.getByRole("link", { name: "Volumes" }).click();
   await row(viewer, "Copies", /s of 5 s/);
   await viewer.getByRole("link", { name: "DNS" }).click();
-  await text(viewer, "NOERROR");
+  await text(viewer, /A client outside all members.* gets NOERROR/);
   await viewer.getByRole("link", { name: "Events" }).click();
   await row(viewer, "Events");
   await viewer.getByLabel("Namespace").fill("default");
@@ -180,7 +191,8 @@ test("the daemon's own port takes a bearer token, and its policy blocks other ho
 });
 
 test("the page says so when it is no longer live", async () => {
-  admin.stop();
+  await admin.stop();
+  assert.equal(existsSync(redirect), false);
   await text(page, "the data shown may be out of date");
   await row(page, "Events");
 });

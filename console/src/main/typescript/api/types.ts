@@ -129,7 +129,8 @@ export interface WhatIf {
 }
 
 export interface DnsAnswer {
-  client: string;
+  /** Absent for a viewer who may not list members. */
+  client?: string;
   inside: boolean;
   origin?: string;
   rcode: string;

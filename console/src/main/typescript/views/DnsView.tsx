@@ -63,7 +63,7 @@ export function DnsView({ namespace, parameters }: Route) {
             maxLength={63}
             spellcheck={false}
             autocomplete="off"
-            placeholder="Member or IP address"
+            placeholder={members ? "Member or IP address" : "Member"}
           />
         </label>
         <label>
@@ -115,7 +115,7 @@ function Answer({ answer }: { answer: DnsAnswer }) {
   return (
     <>
       <p class={`outcome ${records.length ? "accent" : "warn"}`}>
-        A client at {client}, {place}, gets <b>{answer.rcode}</b>.
+        A client {client ? `at ${client}, ${place},` : place} gets <b>{answer.rcode}</b>.
         {isLocalImport && " The answer is that member's own ServiceImport, which forwards to the exporting members."}
       </p>
       <div class="columns">

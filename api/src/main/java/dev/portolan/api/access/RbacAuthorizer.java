@@ -74,7 +74,8 @@ public final class RbacAuthorizer {
         }
     }
 
-    boolean allows(UserIdentity caller, AccessRequest accessRequest) {
+    /** Returns true if the caller has a permission. */
+    public boolean allows(UserIdentity caller, AccessRequest accessRequest) {
         return findGrant(caller, accessRequest).isPresent();
     }
 

@@ -1,7 +1,6 @@
 package dev.portolan.api.console;
 
 import dev.portolan.api.kube.protocol.ApiErrors;
-import dev.portolan.api.kube.protocol.ApiRequest;
 import dev.portolan.api.kube.protocol.ApiResponse;
 
 import java.io.IOException;
@@ -33,10 +32,15 @@ public final class ConsoleFiles {
         return TYPES_BY_PATH.containsKey(path);
     }
 
-    static ApiResponse serve(ApiRequest request) {
-        String path = request.path();
+    /**
+     * Returns the response to a request for a file.
+     *
+     * @throws dev.portolan.api.kube.protocol.ApiException 404 unless it is a GET for one of the
+     *     files
+     */
+    public static ApiResponse.Buffered serve(String method, String path) {
         String type = TYPES_BY_PATH.get(path);
-        if (type == null || !request.method().equals("GET")) {
+        if (type == null || !method.equals("GET")) {
             throw ApiErrors.pathNotFound();
         }
         String resource = "/dev/portolan/console" + (path.equals("/") ? "/index.html" : path);

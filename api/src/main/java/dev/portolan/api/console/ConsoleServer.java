@@ -42,7 +42,8 @@ public final class ConsoleServer implements AutoCloseable {
                     """,
                     Pattern.COMMENTS);
 
-    private static final Map<String, String> HEADERS =
+    /** The security headers of every response to a browser. */
+    public static final Map<String, String> HEADERS =
             Map.of(
                     "Content-Security-Policy",
                     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
@@ -74,7 +75,10 @@ public final class ConsoleServer implements AutoCloseable {
     public static ConsoleServer start(
             Vertx vertx, ServingEndpoint endpoint, ApiHttpHandler.Router api) {
         ApiHttpHandler files =
-                handler(vertx, endpoint, (request, _) -> ConsoleFiles.serve(request));
+                handler(
+                        vertx,
+                        endpoint,
+                        (request, _) -> ConsoleFiles.serve(request.method(), request.path()));
         ApiHttpHandler reads =
                 handler(
                         vertx,

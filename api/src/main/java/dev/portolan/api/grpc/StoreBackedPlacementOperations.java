@@ -36,6 +36,7 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.workload.WorkloadRef;
 
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 
@@ -46,6 +47,9 @@ import java.util.Optional;
  */
 public final class StoreBackedPlacementOperations implements PlacementOperations {
     private static final int MAX_BATCH_SIZE = 500;
+
+    /** Shorter than the command line's timeout, so that the user sees the reason. */
+    private static final Duration MAX_SIMULATION_WAIT = Duration.ofSeconds(10);
 
     private final ResourceStore store;
     private final PlacementPreview preview;
@@ -67,11 +71,15 @@ public final class StoreBackedPlacementOperations implements PlacementOperations
             InstantSource clock) {
         this.store = store;
         this.preview = preview;
-        this.explainer = explainer;
+        var simulations = new SimulationLimit(MAX_SIMULATION_WAIT);
+        this.explainer = placement -> simulations.run(() -> explainer.explain(placement));
         this.manifestWriter = new ManifestWriter(store, verbs, kinds);
         this.placementReader = new PlacementReader(store);
         this.reservations = new ReservationOperations(store, manifestWriter, clock);
-        this.whatIfOperations = new WhatIfOperations(whatIf, manifestWriter);
+        this.whatIfOperations =
+                new WhatIfOperations(
+                        hypotheses -> simulations.run(() -> whatIf.simulate(hypotheses)),
+                        manifestWriter);
         this.rescheduling = new ReschedulingOperations(store, rebalancePreview, manifestWriter);
     }
 

@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /**
  * The secrets by which a {@link ConsoleRelay} recognises its user's browser. A link carries a code,
- * which the page exchanges for the session token. Links end up in process lists and browser
+ * which the page exchanges for the session token. Links end up in terminal logs and browser
  * histories, so a code works once, and expires. Thread-safe.
  */
 final class ConsoleLogin {

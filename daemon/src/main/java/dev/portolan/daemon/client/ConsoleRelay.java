@@ -2,10 +2,12 @@ package dev.portolan.daemon.client;
 
 import dev.portolan.api.console.ConsoleFiles;
 import dev.portolan.api.console.ConsoleServer;
+import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.protocol.FailureStatus;
 import dev.portolan.model.resource.Json;
 
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
@@ -27,9 +29,10 @@ import java.util.concurrent.CompletionException;
  * A proxy on loopback between a browser and a control node's console port. It adds the credentials
  * of a kubeconfig and verifies the node's certificate, so the browser needs neither.
  *
- * <p>Other local users and other web sites can reach loopback too. Everything but the static files
- * therefore needs the session token of {@link ConsoleLogin}. The token travels in a header, because
- * a browser would send a cookie to every port of the host.
+ * <p>Other local users and other web sites can reach loopback too. So the relay serves the static
+ * files from its own jar, and forwards only requests with the session token of {@link
+ * ConsoleLogin}. The token travels in a header, because a browser would send a cookie to every port
+ * of the host.
  */
 public final class ConsoleRelay implements AutoCloseable {
     private static final String LOOPBACK = "127.0.0.1";
@@ -100,6 +103,8 @@ public final class ConsoleRelay implements AutoCloseable {
 
     /** A wrong port could be the API's, which would also accept writes. */
     private void requireConsole() throws InterruptedException {
+        // A credential plugin may wait for its user, so it runs before the timeout starts.
+        var _ = transport.client();
         HttpClientResponse response =
                 KubeconfigTransport.await(
                         target(),
@@ -143,13 +148,13 @@ public final class ConsoleRelay implements AutoCloseable {
         if (host == null || !HOSTS.contains(host.host())) {
             refuse(request, new FailureStatus(403, "Forbidden", "open the console at " + LOOPBACK));
         } else if (request.method().equals(HttpMethod.GET) && ConsoleFiles.contains(path)) {
-            forward(request, path, false);
+            serveFile(request.response(), path);
         } else if (request.method().equals(HttpMethod.POST) && path.equals("/session")) {
             login.redeem(secret)
                     .ifPresentOrElse(
                             token -> startSession(request, token), () -> refuseStranger(request));
         } else if (login.isSessionToken(secret)) {
-            forward(request, request.uri(), true);
+            forward(request);
         } else {
             refuseStranger(request);
         }
@@ -165,20 +170,23 @@ public final class ConsoleRelay implements AutoCloseable {
                         .toString());
     }
 
-    private void forward(HttpServerRequest request, String uri, boolean isApi) {
+    private static void serveFile(HttpServerResponse response, String path) {
+        ApiResponse.Buffered file = ConsoleFiles.serve("GET", path);
+        response.setStatusCode(file.code()).headers().addAll(ConsoleServer.HEADERS);
+        file.headers().forEach(header -> response.putHeader(header.name(), header.value()));
+        response.end(Buffer.buffer(file.body()));
+    }
+
+    private void forward(HttpServerRequest request) {
         HttpServerResponse response = request.response();
         request.pause();
-        open(request.method(), uri)
+        open(request.method(), request.uri())
                 .compose(upstream -> {
                     response.closeHandler(_ -> upstream.reset());
                     for (String name : List.of("Accept-Encoding", "Content-Type")) {
                         upstream.headers().add(name, request.headers().getAll(name));
                     }
-                    if (isApi) {
-                        return upstream.putHeader(ConsoleServer.API_HEADER, "1").send(request);
-                    }
-                    request.resume();
-                    return upstream.send();
+                    return upstream.putHeader(ConsoleServer.API_HEADER, "1").send(request);
                 })
                 .compose(answer -> relay(answer, response))
                 .onFailure(failure -> {

@@ -14,6 +14,8 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -79,7 +81,7 @@ public final class ConsoleCommand implements Callable<Integer> {
     private void openBrowser(String link) {
         String opener = System.getProperty("os.name").startsWith("Mac") ? "open" : "xdg-open";
         try {
-            new ProcessBuilder(opener, link)
+            new ProcessBuilder(opener, writeRedirect(link).toString())
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
@@ -88,5 +90,17 @@ public final class ConsoleCommand implements Callable<Integer> {
                     .getErr()
                     .println("note: " + opener + " did not start; open the link yourself");
         }
+    }
+
+    /**
+     * Writes a page that leads to the link. Every local user can read a command line, but only the
+     * owner can read a temporary file.
+     */
+    private static Path writeRedirect(String link) throws IOException {
+        Path page = Files.createTempFile("portolan-console-", ".html");
+        page.toFile().deleteOnExit();
+        return Files.writeString(
+                page,
+                "<!doctype html><meta http-equiv=\"refresh\" content=\"0;url=" + link + "\">\n");
     }
 }

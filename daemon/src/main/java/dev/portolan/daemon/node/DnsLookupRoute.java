@@ -10,12 +10,14 @@ import dev.portolan.api.kube.protocol.ApiRequest;
 import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.protocol.FailureStatus;
 import dev.portolan.api.kube.protocol.NonResourceRoute;
+import dev.portolan.api.security.UserIdentity;
 import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.Cidr;
 import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.discovery.client.ClientNetworks;
 import dev.portolan.discovery.routing.ExporterSelector.Candidate;
 import dev.portolan.discovery.routing.RoutingPreference;
+import dev.portolan.discovery.service.ServiceAnswer;
 import dev.portolan.discovery.service.ServiceExporter;
 import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.DnsServer;
@@ -29,7 +31,6 @@ import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.service.GlobalName;
 import dev.portolan.model.service.ServiceEndpoint;
 
 import org.xbill.DNS.AAAARecord;
@@ -64,8 +65,11 @@ import java.util.stream.Stream;
  * chosen place, and the ranking of the exporting members behind it.
  *
  * <p>The query passes the real Corefile under the client's address. That address is the caller's
- * choice, so only names of services that the caller may read are looked up. Other names could reach
- * {@code forward}, or pass an {@code acl}.
+ * choice, so only existing names that the caller may read are looked up. Other names could fall
+ * through to {@code forward}, or pass an {@code acl}.
+ *
+ * <p>Addresses map to members by their networks. So only a caller who may list MemberClusters can
+ * choose an address, or see the one that stands for a member.
  */
 final class DnsLookupRoute {
     private static final int MAX_LISTED = 100;
@@ -74,6 +78,9 @@ final class DnsLookupRoute {
 
     /** An address reserved for documentation (RFC 5737), which stands for any outside client. */
     private static final String OUTSIDE = "192.0.2.1";
+
+    private static final AccessRequest LIST_MEMBERS =
+            AccessRequest.Resource.of("list", ResourceType.MEMBER_CLUSTERS, Namespace.NONE);
 
     private final DnsServer dns;
     private final ResourceStore store;
@@ -107,33 +114,52 @@ final class DnsLookupRoute {
         String name =
                 request.requiredParameter("name").toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
         Record question = question(name, request.parameter("type").orElse("A"));
-        Optional<GlobalName> global = catalog.globalNames().service(name);
-        ServiceName service =
-                global.map(found -> new ServiceName(found.namespace(), found.spec().service()))
-                        .orElseGet(() -> serviceOf(name));
-        authorize(
-                request,
-                global.isPresent() ? ResourceType.GLOBAL_NAMES : ResourceType.SERVICE_EXPORTS,
-                service.namespace());
-
-        InetAddress client = clientAddress(request.parameter("from").orElse(OUTSIDE));
+        UserIdentity caller = request.caller();
+        Optional<String> from = request.parameter("from");
+        if (from.flatMap(Cidr::parseAddress).isPresent()) {
+            rbac.require(caller, LIST_MEMBERS);
+        }
+        InetAddress client = clientAddress(from.orElse(OUTSIDE));
         ClientLocation location =
                 catalog.locate(client.getAddress())
                         .map(ClientNetworks.Match::location)
                         .orElse(outside);
+        // A GlobalName that the caller may not read gives the same error as a missing one.
         List<Candidate> candidates =
-                global.map(found -> catalog.candidates(found, location, RoutingPreference.ANY))
-                        .or(() ->
-                                catalog.find(service)
-                                        .map(found ->
-                                                catalog.candidates(
-                                                        found, location, RoutingPreference.ANY)))
-                        .orElse(List.of());
-        return ApiResponse.json(200, render(client, location, ask(question, client), candidates));
+                catalog.globalNames()
+                        .service(name)
+                        .filter(global ->
+                                rbac.allows(
+                                        caller, get(ResourceType.GLOBAL_NAMES, global.namespace())))
+                        .map(global -> catalog.candidates(global, location, RoutingPreference.ANY))
+                        .orElseGet(() -> exportersOf(serviceOf(name), catalog, location, caller));
+        ObjectNode result = render(location, ask(question, client), candidates);
+        if (rbac.allows(caller, LIST_MEMBERS)) {
+            result.put("client", client.getHostAddress());
+        }
+        return ApiResponse.json(200, result);
     }
 
-    private void authorize(ApiRequest request, ResourceType type, Namespace namespace) {
-        rbac.require(request.caller(), AccessRequest.Resource.of("get", type, namespace));
+    /** Returns the ranked exporters, or fails with 404 wherever the plugin answers NXDOMAIN. */
+    private List<Candidate> exportersOf(
+            ServiceName name,
+            ServiceCatalog catalog,
+            ClientLocation location,
+            UserIdentity caller) {
+        rbac.require(caller, get(ResourceType.SERVICE_EXPORTS, name.namespace()));
+        ServiceAnswer answer =
+                catalog.resolve(name, location)
+                        .orElseThrow(() ->
+                                failure(404, "NotFound", "no member exports the service " + name));
+        if (answer instanceof ServiceAnswer.Endpoints headless && headless.endpoints().isEmpty()) {
+            throw failure(
+                    404, "NotFound", "the headless service " + name + " has no ready endpoint");
+        }
+        return catalog.candidates(answer.service(), location, RoutingPreference.ANY);
+    }
+
+    private static AccessRequest get(ResourceType type, Namespace namespace) {
+        return AccessRequest.Resource.of("get", type, namespace);
     }
 
     private static Record question(String name, String type) {
@@ -155,7 +181,7 @@ final class DnsLookupRoute {
                     "NotFound",
                     name
                             + " is neither SERVICE.NAMESPACE.svc.clusterset.local nor the hostname"
-                            + " of a GlobalName");
+                            + " of a GlobalName that you may read");
         }
         return ServiceName.of(labels.group(2), labels.group(1));
     }
@@ -215,15 +241,11 @@ final class DnsLookupRoute {
     }
 
     private static ObjectNode render(
-            InetAddress client,
-            ClientLocation location,
-            Message response,
-            List<Candidate> candidates) {
+            ClientLocation location, Message response, List<Candidate> candidates) {
         List<Record> answers = response.getSection(Section.ANSWER);
         ObjectNode root =
                 Json.mapper()
                         .createObjectNode()
-                        .put("client", client.getHostAddress())
                         .put("inside", location instanceof ClientLocation.InMember)
                         .put("rcode", Rcode.string(response.getRcode()))
                         .put("recordCount", answers.size())

@@ -184,7 +184,8 @@ class ConsoleIT {
         "explain?namespace=boutique, 400",
         "what-if?lose=gcp-tokyo, 403",
         "dns?name=cart.boutique.svc.clusterset.local&from=gcp-tokyo&type=SRV, 200",
-        "dns?name=cart.boutique.svc.clusterset.local&from=2001:db8::1, 200",
+        "dns?name=cart.boutique.svc.clusterset.local&from=2001:db8::1, 403",
+        "dns?name=missing.boutique.svc.clusterset.local, 404",
         "dns?name=cart.default.svc.clusterset.local, 403",
         "dns?name=example.org, 404",
         "dns?name=a..b, 400",
@@ -194,6 +195,18 @@ class ConsoleIT {
     void queriesAreLimitedToTheCallersNamespaces(String query, int status) {
         ControlClient.Answer answer = tenant.send("GET", "/portolan/v1/" + query, "", "");
         assertThat(answer.status()).as(answer.message()).isEqualTo(status);
+    }
+
+    @Test
+    void onlyAViewerOfMembersLearnsTheirNetworks() {
+        String query = "/portolan/v1/dns?name=" + FRONTEND + "&from=";
+        String address = demo.client().find(query + "gcp-tokyo").orElseThrow().text("client");
+
+        assertThat(demo.client().find(query + address).orElseThrow().text("origin"))
+                .isEqualTo("gcp-tokyo");
+        assertThat(demo.client().find(query + "2001:db8::1")).isPresent();
+        assertThat(tenant.find(query + "gcp-tokyo").orElseThrow().has("client")).isFalse();
+        assertThat(tenant.send("GET", query + address, "", "").status()).isEqualTo(403);
     }
 
     @Test
@@ -218,7 +231,7 @@ class ConsoleIT {
     }
 
     @Test
-    void looksUpAGlobalNameThroughTheCorefile() throws IOException {
+    void looksUpAGlobalNameOnlyForAViewerOfItsNamespace() throws IOException {
         Files.writeString(
                 demo.files().corefile(0),
                 "example.org:0 {\nbind 127.0.0.1\nglobalname\n}\n",
@@ -228,12 +241,17 @@ class ConsoleIT {
                 apiVersion: portolan.dev/v1alpha1
                 kind: ZoneDelegation
                 metadata: {name: shop}
-                spec: {zone: example.org, namespaces: [boutique]}
+                spec: {zone: example.org, namespaces: [boutique, default]}
                 ---
                 apiVersion: portolan.dev/v1alpha1
                 kind: GlobalName
                 metadata: {name: shop, namespace: boutique}
                 spec: {hostname: shop.example.org, service: frontend, strategy: Sticky}
+                ---
+                apiVersion: portolan.dev/v1alpha1
+                kind: GlobalName
+                metadata: {name: hidden, namespace: default}
+                spec: {hostname: hidden.example.org, service: other}
                 """;
         await().atMost(Duration.ofSeconds(90))
                 .pollInterval(Duration.ofMillis(500))
@@ -249,7 +267,16 @@ class ConsoleIT {
                             .hasSizeGreaterThan(1)
                             .filteredOn(exporter -> exporter.path("inAnswer").asBoolean())
                             .hasSize(1);
+                    assertThat(demo.client().find("/portolan/v1/dns?name=hidden.example.org"))
+                            .isPresent();
                 });
+
+        ControlClient.Answer hidden =
+                tenant.send("GET", "/portolan/v1/dns?name=hidden.example.org", "", "");
+        ControlClient.Answer absent =
+                tenant.send("GET", "/portolan/v1/dns?name=absent.example.org", "", "");
+        assertThat(hidden.body().toJson())
+                .isEqualTo(absent.body().toJson().replace("absent", "hidden"));
     }
 
     private static void runInBrowser(String file) throws Exception {
