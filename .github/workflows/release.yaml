@@ -43,8 +43,8 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - name: Install the programs that tests run
-        run: scripts/ci-prerequisites
+      - name: Install kubectl for the tarball's test
+        run: scripts/ci-prerequisites kubectl
       - name: Build the tarball and the image
         run: |
           tarball="$(scripts/release)"

@@ -141,4 +141,36 @@ class TarballIT {
                 .hasSameElementsAs(shipped);
         assertThat(sbom.findValuesAsText("name")).contains("openjdk", "picocli", "atomix-raft");
     }
+
+    @Test
+    void sbomAndLicenceNoticesNameTheLibrariesOfTheConsole() throws Exception {
+        JsonNode components =
+                Json.mapper().readTree(home.resolve("sbom.cdx.json").toFile()).path("components");
+        List<JsonNode> packages =
+                components
+                        .valueStream()
+                        .filter(component -> component.path("purl").asText().startsWith("pkg:npm/"))
+                        .toList();
+        JsonNode direct =
+                Json.mapper()
+                        .readTree(Path.of("../console/package.json").toFile())
+                        .path("dependencies");
+
+        assertThat(packages)
+                .extracting(component -> component.path("name").asText())
+                .containsAll(direct.propertyStream().map(Map.Entry::getKey).toList())
+                .contains("d3-array") // a dependency of a dependency
+                .doesNotContain("esbuild");
+        assertThat(packages)
+                .allSatisfy(component -> {
+                    assertThat(component.at("/licenses/0/expression").asText()).isNotEmpty();
+                    assertThat(home.resolve("LICENSE-console.txt"))
+                            .content()
+                            .contains(
+                                    "=== %s %s\n"
+                                            .formatted(
+                                                    component.path("name").asText(),
+                                                    component.path("version").asText()));
+                });
+    }
 }
