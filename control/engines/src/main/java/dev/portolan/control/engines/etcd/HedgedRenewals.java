@@ -5,11 +5,13 @@ import org.slf4j.LoggerFactory;
 
 import java.net.URI;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * The thread that keeps a node's lease alive while its own connection gets no answer. A silent
  * member is noticed only by a timeout, which is as long as the lease. So once a renewal is overdue,
- * this sends it to every member, on new connections.
+ * this sends it to every member, on connections of its own.
  *
  * <p>It repeats that without waiting for answers, because members forward a renewal to etcd's
  * leader, which may be the silent one.
@@ -26,6 +28,12 @@ final class HedgedRenewals implements AutoCloseable {
     private final EtcdEndpoints endpoints;
     private final Thread thread =
             Thread.ofPlatform().name("etcd-hedged-renewals").daemon().unstarted(this::run);
+
+    /**
+     * Kept while renewals are late, to spare an overloaded node the handshakes. Owned by the
+     * thread.
+     */
+    private final Map<URI, EtcdConnection> connections = new HashMap<>();
 
     /**
      * @param endpoints the node's dialer, which is pointed to a member that has answered
@@ -49,30 +57,62 @@ final class HedgedRenewals implements AutoCloseable {
         Duration interval = options.leaseDuration().dividedBy(ATTEMPTS_PER_LEASE);
         Duration limit = options.leaseDuration().multipliedBy(MAX_LEASES);
         try {
-            while (true) {
+            for (int idleIntervals = 0; ; ) {
                 Thread.sleep(interval);
                 Duration delay = lease.sinceRenewal();
                 if (lease.isGranted()
                         && delay.compareTo(interval) > 0
                         && delay.compareTo(limit) < 0) {
-                    for (URI endpoint : options.etcd().endpoints()) {
-                        Thread.startVirtualThread(() -> renewAt(endpoint));
-                    }
+                    idleIntervals = 0;
+                    options.etcd().endpoints().forEach(this::renewAt);
+                } else if (++idleIntervals == ATTEMPTS_PER_LEASE) {
+                    disconnect();
                 }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        } finally {
+            disconnect();
         }
     }
 
     private void renewAt(URI endpoint) {
-        try (var etcd = new EtcdConnection(options.etcd(), endpoint, options.leaseDuration())) {
+        try {
+            EtcdConnection etcd = connectionTo(endpoint);
+            Thread.startVirtualThread(() -> renewOn(etcd));
+        } catch (EtcdException e) {
+            report(e);
+        }
+    }
+
+    private EtcdConnection connectionTo(URI endpoint) {
+        EtcdConnection last = connections.get(endpoint);
+        if (last != null && !last.isOpen()) {
+            connections.remove(endpoint);
+            last.close();
+        }
+        return connections.computeIfAbsent(
+                endpoint,
+                _ -> new EtcdConnection(options.etcd(), endpoint, options.leaseDuration()));
+    }
+
+    private void renewOn(EtcdConnection etcd) {
+        try {
             if (lease.extend(etcd)) {
-                endpoints.prefer(endpoint);
+                endpoints.prefer(etcd.endpoint());
             }
         } catch (EtcdException e) {
-            // The follower reports the outage.
-            LOG.debug("event=etcd_hedged_renewal_failed cause=\"{}\"", e.reason());
+            report(e);
         }
+    }
+
+    private void disconnect() {
+        connections.values().forEach(EtcdConnection::close);
+        connections.clear();
+    }
+
+    /** Logs at debug level, because the follower reports the outage. */
+    private static void report(EtcdException failure) {
+        LOG.debug("event=etcd_hedged_renewal_failed cause=\"{}\"", failure.reason());
     }
 }
