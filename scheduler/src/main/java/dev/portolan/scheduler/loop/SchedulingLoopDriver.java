@@ -131,7 +131,7 @@ public final class SchedulingLoopDriver implements PlacementPreview, AutoCloseab
         closed = true;
         thread.interrupt();
         try {
-            if (!thread.join(CLOSE_TIMEOUT)) {
+            if (thread.isAlive() && !thread.join(CLOSE_TIMEOUT)) {
                 LOG.warn("event=placement_loop_lingers");
             }
         } catch (InterruptedException e) {

@@ -5,6 +5,7 @@ import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.control.store.InMemoryStore;
@@ -56,6 +57,11 @@ final class SchedulingLoopDriverIT {
     void close() {
         driver.close();
         store.close();
+    }
+
+    @Test
+    void closesWithoutHavingStarted() {
+        assertThatCode(driver::close).doesNotThrowAnyException();
     }
 
     @Test
