@@ -27,7 +27,6 @@ import java.util.stream.Stream;
  * federation meanwhile.
  */
 @EndToEnd
-@Tag("long")
 class HelmChartsIT {
     private static final Logger LOG = LoggerFactory.getLogger(HelmChartsIT.class);
     private static final String NEXT_IMAGE = "localhost/portolan:next";
@@ -111,7 +110,8 @@ class HelmChartsIT {
     }
 
     @Test
-    void onEmbeddedEngine() throws IOException {
+@Tag("long")
+void onEmbeddedEngine() throws IOException {
         createVolumes();
         try (var release =
                 new HelmRelease(

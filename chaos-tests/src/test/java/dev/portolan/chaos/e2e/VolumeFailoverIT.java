@@ -1,4 +1,5 @@
 package dev.portolan.chaos.e2e;
+import org.junit.jupiter.api.Tag;
 
 import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
@@ -90,8 +91,20 @@ class VolumeFailoverIT {
 
     @Order(1)
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"POWER_CUT", "PARTITION"})
     void failsOverWithoutAPersonAndWithoutASecondWriter(MemberFault fault) {
+        verifyFailover(fault);
+    }
+
+    @Order(1)
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource(names = {"POWER_CUT", "PARTITION"}, mode = EnumSource.Mode.EXCLUDE)
+    void failsOverWhenThePartitionedMemberIsAlsoDamaged(MemberFault fault) {
+        verifyFailover(fault);
+    }
+
+    private void verifyFailover(MemberFault fault) {
         String lost = postgres.primary();
         Instant faultTime = Instant.now();
         fault.inject(federation, lost);
@@ -153,7 +166,8 @@ class VolumeFailoverIT {
     }
 
     @Order(4)
-    @Test
+@Tag("long")
+@Test
     void stopsAsFencingUnverifiedUntilAPersonAttests() {
         String lost = postgres.primary();
         postgres.onPrimary()

@@ -10,14 +10,14 @@ import java.time.Duration;
 /**
  * Keeps a resolver's heap in proportion to its live data. The serial collector of Java 25 collects
  * the old generation only at the maximum heap size, so evicted cache entries would pile up to 1
- * GiB. This thread collects it whenever it has grown by half. With other collectors it ends at
+ * GiB. This thread collects it whenever it has grown by a third. With other collectors it ends at
  * once.
  */
 public final class OldGenerationLimiter {
     private static final Logger LOG = LoggerFactory.getLogger(OldGenerationLimiter.class);
     private static final String SERIAL_OLD_GENERATION = "Tenured Gen";
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
-    private static final long MIN_GROWTH_BYTES = 16L << 20;
+    private static final long MIN_GROWTH_BYTES = 8L << 20;
 
     private OldGenerationLimiter() {}
 
@@ -44,7 +44,7 @@ public final class OldGenerationLimiter {
         while (true) {
             Thread.sleep(CHECK_INTERVAL);
             long liveBytes = pool.getCollectionUsage().getUsed();
-            if (pool.getUsage().getUsed() > liveBytes + Math.max(MIN_GROWTH_BYTES, liveBytes / 2)) {
+            if (pool.getUsage().getUsed() > liveBytes + Math.max(MIN_GROWTH_BYTES, liveBytes / 3)) {
                 System.gc();
             }
         }
