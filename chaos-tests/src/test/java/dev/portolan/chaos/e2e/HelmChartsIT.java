@@ -110,8 +110,8 @@ class HelmChartsIT {
     }
 
     @Test
-@Tag("long")
-void onEmbeddedEngine() throws IOException {
+    @Tag("long")
+    void onEmbeddedEngine() throws IOException {
         createVolumes();
         try (var release =
                 new HelmRelease(

@@ -1,5 +1,4 @@
 package dev.portolan.chaos.e2e;
-import org.junit.jupiter.api.Tag;
 
 import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
@@ -11,6 +10,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,7 +99,9 @@ class VolumeFailoverIT {
     @Order(1)
     @Tag("long")
     @ParameterizedTest
-    @EnumSource(names = {"POWER_CUT", "PARTITION"}, mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource(
+            names = {"POWER_CUT", "PARTITION"},
+            mode = EnumSource.Mode.EXCLUDE)
     void failsOverWhenThePartitionedMemberIsAlsoDamaged(MemberFault fault) {
         verifyFailover(fault);
     }
@@ -166,8 +168,8 @@ class VolumeFailoverIT {
     }
 
     @Order(4)
-@Tag("long")
-@Test
+    @Tag("long")
+    @Test
     void stopsAsFencingUnverifiedUntilAPersonAttests() {
         String lost = postgres.primary();
         postgres.onPrimary()

@@ -86,10 +86,16 @@ final class DrainWaiter {
     private String timeoutMessage() {
         List<List<String>> rows =
                 remaining.stream()
-                        .map(placement -> row(placement, placement.status().reason()))
+                        .map(placement -> row(placement, waitingReason(placement)))
                         .toList();
         return "timed out after %d s; workloads remain on %s:\n%s\nthe drain continues; to follow it, run the same command again"
                 .formatted(timeoutSeconds, cluster, table(rows));
+    }
+
+    private String waitingReason(Placement placement) {
+        return isAssigned(placement)
+                ? placement.status().reason()
+                : "assigned elsewhere, but " + cluster + " has not reported that its pods are gone";
     }
 
     /** Returns a row for each placement that a new decision would leave on the cluster. */
@@ -131,11 +137,15 @@ final class DrainWaiter {
     }
 
     private boolean usesCluster(Placement placement) {
-        return placement.spec().clusters().stream()
-                        .anyMatch(share -> share.cluster().value().equals(cluster))
+        return isAssigned(placement)
                 || placement.status().clusters().stream()
                         .filter(status -> status.cluster().value().equals(cluster))
                         .anyMatch(status -> status.observed().pods() > 0);
+    }
+
+    private boolean isAssigned(Placement placement) {
+        return placement.spec().clusters().stream()
+                .anyMatch(share -> share.cluster().value().equals(cluster));
     }
 
     private static List<String> row(Placement placement, String reason) {

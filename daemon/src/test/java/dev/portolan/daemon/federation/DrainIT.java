@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.portolan.daemon.Portolan;
 import dev.portolan.daemon.demo.TestFederation;
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.simulator.SimulatedFleetSpec;
@@ -29,32 +30,7 @@ class DrainIT {
     void drainMovesWorkloadsAwayAndUndoBringsThemBack() throws Exception {
         SimulatedFleetSpec plan = SimulatedFleetSpec.demo().first(2).onFreePorts(NETWORK_OCTET);
         try (TestFederation federation = TestFederation.start(plan, 1)) {
-            List<String> members =
-                    federation.members().stream().map(member -> member.name().value()).toList();
-            federation.apply(
-                    DEFAULT,
-                    """
-                    apiVersion: portolan.dev/v1alpha1
-                    kind: PlacementPolicy
-                    metadata: {name: everywhere}
-                    spec:
-                      resourceSelectors: [{apiVersion: apps/v1, kind: Deployment}]
-                      replicas: {mode: Divide, division: Even}
-                    ---
-                    apiVersion: apps/v1
-                    kind: Deployment
-                    metadata: {name: web}
-                    spec:
-                      replicas: 4
-                      selector: {matchLabels: {app: web}}
-                      template:
-                        metadata: {labels: {app: web}}
-                        spec:
-                          containers:
-                            - {name: main, image: "registry.example.org/web:1"}
-                    """);
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> readyClusters(federation).containsAll(members));
+            List<String> members = deployEverywhere(federation);
             String drained = members.getFirst();
 
             String output = run(federation, 0, "drain", drained);
@@ -88,6 +64,53 @@ class DrainIT {
             assertThat(run(federation, 1, "drain", "nowhere"))
                     .contains("there is no member nowhere; there are " + members);
         }
+    }
+
+    @Test
+    void drainOfALostMemberSaysThatItsPodsMayStillRun() throws Exception {
+        SimulatedFleetSpec plan = SimulatedFleetSpec.demo().first(2).onFreePorts(NETWORK_OCTET);
+        try (TestFederation federation = TestFederation.start(plan, 1)) {
+            String lost = deployEverywhere(federation).getFirst();
+            federation.fleet().member(new ClusterName(lost)).kill();
+
+            await().atMost(AWAIT_TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThat(run(federation, 5, "drain", lost, "--timeout=1"))
+                                    .contains(
+                                            "assigned elsewhere, but "
+                                                    + lost
+                                                    + " has not reported"));
+        }
+    }
+
+    /** Returns the names of the members, once each runs its share of a Deployment. */
+    private static List<String> deployEverywhere(TestFederation federation) {
+        List<String> members =
+                federation.members().stream().map(member -> member.name().value()).toList();
+        federation.apply(
+                DEFAULT,
+                """
+                apiVersion: portolan.dev/v1alpha1
+                kind: PlacementPolicy
+                metadata: {name: everywhere}
+                spec:
+                  resourceSelectors: [{apiVersion: apps/v1, kind: Deployment}]
+                  replicas: {mode: Divide, division: Even}
+                ---
+                apiVersion: apps/v1
+                kind: Deployment
+                metadata: {name: web}
+                spec:
+                  replicas: 4
+                  selector: {matchLabels: {app: web}}
+                  template:
+                    metadata: {labels: {app: web}}
+                    spec:
+                      containers:
+                        - {name: main, image: "registry.example.org/web:1"}
+                """);
+        await().atMost(AWAIT_TIMEOUT).until(() -> readyClusters(federation).containsAll(members));
+        return members;
     }
 
     private static List<String> readyClusters(TestFederation federation) {
