@@ -47,6 +47,10 @@ final class YamlSettings {
                     new ConfigProblem(fileName + ":" + line, "", "is not YAML: " + e.getProblem()));
         } catch (YamlEngineException e) {
             problems.add(new ConfigProblem(fileName, "", "is not YAML: " + e.getMessage()));
+        } catch (StackOverflowError e) { // The parser is recursive, and has no limit on depth.
+            problems.add(
+                    new ConfigProblem(
+                            fileName, "", "is nested too deeply, or an alias contains itself"));
         }
         return settings.values;
     }

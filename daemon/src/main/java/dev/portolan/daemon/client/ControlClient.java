@@ -139,14 +139,13 @@ public final class ControlClient implements AutoCloseable {
         try {
             return new Answer(
                     response.code(), Document.parse(response.body()), response.headers("warning"));
-        } catch (DocumentException e) {
+        } catch (DocumentException _) {
             throw new ClientException(
                     reasonOf(response.code()),
                     kubeconfig.server()
                             + " answered "
                             + response.code()
-                            + " without a JSON object; check the server's URL",
-                    e);
+                            + " without a JSON object; check the server's URL");
         }
     }
 }

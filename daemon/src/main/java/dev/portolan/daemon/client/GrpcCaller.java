@@ -101,6 +101,8 @@ public final class GrpcCaller implements AutoCloseable {
                                     .compose(call -> {
                                         call.headers().addAll(headers);
                                         return call.send(request)
+                                                .recover(failure ->
+                                                        Future.failedFuture(withPortHint(failure)))
                                                 .map(this::invalidateIfUnauthenticated)
                                                 .compose(response -> reader.apply(call, response));
                                     });
@@ -115,6 +117,20 @@ public final class GrpcCaller implements AutoCloseable {
             user.invalidate();
         }
         return response;
+    }
+
+    /**
+     * Explains a response that is not gRPC, for which Vert.x has no exception class. A gateway may
+     * have sent it after forwarding the call.
+     */
+    private Throwable withPortHint(Throwable failure) {
+        return String.valueOf(failure.getMessage()).contains("content-type")
+                ? new ClientException(
+                        Reason.NO_RESULT,
+                        server
+                                + " did not answer with gRPC; set --grpc-port to the port of"
+                                + " grpc.listen")
+                : failure;
     }
 
     /** Adds the server's status message, which Vert.x leaves out of its exception. */

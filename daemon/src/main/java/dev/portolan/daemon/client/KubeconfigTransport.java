@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.net.ConnectException;
 import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -93,7 +94,7 @@ final class KubeconfigTransport implements AutoCloseable {
             throw failedToConnect(cause)
                     ? new ClientException(
                             Reason.UNREACHABLE,
-                            "cannot connect to " + target,
+                            "cannot connect to " + target + trustHint(cause),
                             Throwables.getRootCause(cause))
                     : new ClientException(Reason.NO_RESULT, "no answer from " + target, cause);
         } catch (PemException e) {
@@ -112,6 +113,14 @@ final class KubeconfigTransport implements AutoCloseable {
                         cause instanceof ConnectException
                                 || cause instanceof UnknownHostException
                                 || cause instanceof SSLHandshakeException);
+    }
+
+    private static String trustHint(Throwable failure) {
+        return Throwables.getCausalChain(failure).stream()
+                        .anyMatch(CertificateException.class::isInstance)
+                ? ": its certificate is not trusted; check the kubeconfig's server and certificate"
+                        + " authority"
+                : "";
     }
 
     /** Closes all connections, and stops the event loop in the background. */

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -79,7 +80,9 @@ public final class UserKubeconfig {
         if (existing.isEmpty()) {
             throw new ClientException(
                     "there is no kubeconfig at "
-                            + candidates
+                            + candidates.stream()
+                                    .map(Path::toString)
+                                    .collect(Collectors.joining(" or "))
                             + (flag.isEmpty() ? ": name one by --kubeconfig or KUBECONFIG" : ""));
         }
         Map<String, String> files = new LinkedHashMap<>();

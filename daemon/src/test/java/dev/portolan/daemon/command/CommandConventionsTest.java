@@ -78,7 +78,7 @@ class CommandConventionsTest {
     }
 
     /** Returns the commands that can run, as opposed to those that only group others. */
-    private static Stream<CommandSpec> commands() {
+    static Stream<CommandSpec> commands() {
         return descendants(Portolan.commandLine())
                 .map(CommandLine::getCommandSpec)
                 .filter(command ->
@@ -92,7 +92,7 @@ class CommandConventionsTest {
                 .flatMap(child -> Stream.concat(Stream.of(child), descendants(child)));
     }
 
-    private static String name(CommandSpec command) {
+    static String name(CommandSpec command) {
         return command.qualifiedName().substring("portolan ".length());
     }
 }

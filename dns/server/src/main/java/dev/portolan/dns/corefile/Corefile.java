@@ -1,8 +1,13 @@
 package dev.portolan.dns.corefile;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -34,16 +39,31 @@ public record Corefile(String name, Optional<Path> path, List<ServerBlock> block
      */
     public static Corefile read(Path path) {
         String text;
-        try {
-            text = Files.readString(path, StandardCharsets.UTF_8);
+        try (InputStream in = Files.newInputStream(path)) {
+            byte[] bytes = in.readNBytes(ImportLoader.MAX_FILE_BYTES + 1);
+            if (bytes.length > ImportLoader.MAX_FILE_BYTES) {
+                throw unreadable(path, "larger than 16 MiB");
+            }
+            text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
         } catch (IOException e) {
-            throw new CorefileException(
-                    new CorefileProblem(path.toString(), 0, "Cannot be read: " + e));
+            throw unreadable(
+                    path,
+                    switch (e) {
+                        case CharacterCodingException _ -> "not UTF-8 text";
+                        case NoSuchFileException _ -> "no such file";
+                        case AccessDeniedException _ -> "permission denied";
+                        default -> String.valueOf(e.getMessage());
+                    });
         }
         return new Corefile(
                 path.toString(),
                 Optional.of(path),
                 parse(path.toString(), text, KnownDirectives.NAMES::contains, System.getenv()));
+    }
+
+    private static CorefileException unreadable(Path path, String reason) {
+        return new CorefileException(
+                new CorefileProblem(path.toString(), 0, "Cannot be read: " + reason));
     }
 
     /**

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  */
 final class ImportLoader {
     private static final Logger log = LoggerFactory.getLogger(ImportLoader.class);
-    private static final int MAX_FILE_BYTES = 16 << 20;
+    static final int MAX_FILE_BYTES = 16 << 20;
 
     private int count;
 

@@ -1,5 +1,7 @@
 package dev.portolan.control.store.encryption;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.crypto.tink.Aead;
 import com.google.crypto.tink.InsecureSecretKeyAccess;
 import com.google.crypto.tink.KeyStatus;
@@ -10,7 +12,10 @@ import com.google.crypto.tink.aead.AeadConfig;
 import com.google.crypto.tink.aead.PredefinedAeadParameters;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Collections;
@@ -29,6 +34,9 @@ public final class SecretKeyset {
             throw new IllegalStateException("this JDK has no AES-GCM", e);
         }
     }
+
+    /** Room for thousands of keys. A longer file is cut off, and so does not parse. */
+    private static final int MAX_FILE_BYTES = 1 << 20;
 
     private final KeysetHandle handle;
     private final Map<String, Aead> ciphers = new TreeMap<>();
@@ -65,14 +73,20 @@ public final class SecretKeyset {
      * @throws EncryptionException if the file is unreadable or holds no keyset
      */
     public static SecretKeyset read(Path file) {
-        try {
+        try (InputStream in = Files.newInputStream(file)) {
             return new SecretKeyset(
                     TinkJsonProtoKeysetFormat.parseKeyset(
-                            Files.readString(file),
+                            new String(in.readNBytes(MAX_FILE_BYTES), UTF_8),
                             RegistryConfiguration.get(),
                             InsecureSecretKeyAccess.get()));
         } catch (IOException e) {
-            throw new EncryptionException("cannot read the key file " + file + ": " + e, e);
+            String reason =
+                    switch (e) {
+                        case NoSuchFileException _ -> "no such file";
+                        case AccessDeniedException _ -> "permission denied";
+                        default -> e.getMessage();
+                    };
+            throw new EncryptionException("cannot read the key file " + file + ": " + reason, e);
         } catch (GeneralSecurityException | IllegalStateException | IllegalArgumentException e) {
             // The parser's message may quote a key.
             throw new EncryptionException(
