@@ -46,15 +46,18 @@ export function toMember(source: MemberCluster): Member {
     free: sum(shapes.map((shape) => shape.count * parseQuantity(shape.free?.[resource]))),
     total: sum(shapes.map((shape) => shape.count * parseQuantity(shape.allocatable?.[resource]))),
   });
+  const health = memberHealth(source);
+  // A member that cannot be reached keeps its last measurements, which would show it as connected.
+  const samples = health.tone === "bad" ? [] : (source.status?.latency ?? []);
   const member = {
     name: source.metadata.name,
     place: [source.spec.provider, source.spec.region].filter(Boolean).join(" · "),
     coordinates: locate(source),
-    health: memberHealth(source),
+    health,
     nodes: sum(shapes.map((shape) => shape.count)),
     cpu: capacity("cpu"),
     memory: capacity("memory"),
-    latency: (source.status?.latency ?? [])
+    latency: samples
       .filter((sample) => !source.status?.unreachable?.includes(sample.to))
       .map((sample) => ({ to: sample.to, p50: sample.p50Millis ?? 0, p99: sample.p99Millis ?? 0 }))
       .sort((a, b) => a.p50 - b.p50),
@@ -94,5 +97,5 @@ export function placementHealth(placement: Placement): Health {
   }
   const ready = sum(shares.map((share) => Math.min(share.replicas ?? 0, readyOn(placement, share.cluster))));
   const isHealthy = condition(placement.status, "Healthy")?.status === "True";
-  return { tone: isHealthy ? "good" : "warn", label: `${ready}/${placed} ready` };
+  return { tone: isHealthy ? "good" : ready ? "warn" : "bad", label: `${ready}/${placed} ready` };
 }

@@ -12,7 +12,7 @@ test("a lost member and the failover of its volumes appear live", async () => {
 
   fault("kill aws-frankfurt");
 
-  await row(page, "Members", "aws-frankfurt", "Lost");
+  await row(page, "Members", "aws-frankfurt", "Lost", /–$/); // no stale round trip
   await page.getByRole("button", { name: "aws-frankfurt: Lost" }).waitFor();
   await screenshot(page, "lost");
   await show(page, "volumes");

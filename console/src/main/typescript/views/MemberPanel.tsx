@@ -158,7 +158,7 @@ function RoundTrips({ member: { latency } }: { member: Member }) {
       rows={latency}
       rowKey={(sample) => sample.to}
       pageSize={8}
-      empty="The member's agent has measured none."
+      empty="There are no current measurements."
       columns={[
         { title: "To", cell: (sample) => <MemberLink name={sample.to} /> },
         { title: "Median", cell: (sample) => <Bar share={sample.p50 / longest}>{millis(sample.p50)}</Bar> },

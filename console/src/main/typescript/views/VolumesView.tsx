@@ -130,7 +130,7 @@ function Protection({ application }: { application: ProtectedApplication }) {
               cell: (replica) => <Lag application={application} seconds={replica.lagSeconds} />,
               class: "wide",
             },
-            { title: "Generation", cell: (replica) => replica.generation ?? "–", class: "number" },
+            { title: "Generation", cell: (replica) => replica.generation || "–", class: "number" },
             { title: "Verified", cell: (replica) => (replica.verified ? "Yes" : "No") },
           ]}
         />

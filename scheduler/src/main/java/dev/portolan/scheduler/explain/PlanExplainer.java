@@ -373,10 +373,11 @@ public final class PlanExplainer {
         if (replicas == 0) {
             return "propagated to";
         }
+        String count = replicas + (replicas == 1 ? " replica" : " replicas");
         return rule.mode() == ReplicaRule.Mode.Duplicate
-                ? replicas + " replicas on each"
-                : replicas
-                        + " replicas, "
+                ? count + " on each"
+                : count
+                        + ", "
                         + switch (rule.division()) {
                             case Weighted -> "divided by weight";
                             case Capacity -> "divided by free capacity";
