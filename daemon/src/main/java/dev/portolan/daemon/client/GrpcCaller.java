@@ -137,8 +137,15 @@ public final class GrpcCaller implements AutoCloseable {
     private static Throwable withStatusMessage(
             GrpcClientResponse<?, ?> response, Throwable failure) {
         String message = response.statusMessage();
-        return failure instanceof InvalidStatusException && message != null && !message.isEmpty()
-                ? new ClientException(reasonOf(response.status()), message)
+        if (!(failure instanceof InvalidStatusException)) {
+            return failure;
+        }
+        if (message != null && !message.isEmpty()) {
+            return new ClientException(reasonOf(response.status()), message);
+        }
+        // Only Vert.x's own check of the message size gives this status without a message.
+        return response.status() == GrpcStatus.RESOURCE_EXHAUSTED
+                ? new ClientException("the request is larger than the gRPC API's limit of 256 KiB")
                 : failure;
     }
 

@@ -57,6 +57,7 @@ public final class FailureReporter implements IExecutionStrategy {
                 && parsed.asCommandLineList().getLast().getCommandSpec().findOption("--output")
                         != null) {
             System.getProperties().putIfAbsent("portolan.log.level", "OFF");
+            System.getProperties().putIfAbsent("portolan.log.libraries", "OFF");
         }
         return execute(parsed);
     }

@@ -125,6 +125,7 @@ class BrokenConnectionsIT {
     }
 
     @Test
+    @Tag("long")
     void anUntrustedServerChangesNothing() {
         int port = serve(request -> request.response().end());
         Path kubeconfig = kubeconfig(port, newAuthority());
@@ -156,6 +157,7 @@ class BrokenConnectionsIT {
     }
 
     @Test
+    @Tag("long")
     void aGatewaysErrorPageLeavesTheChangeUnknown() {
         int port =
                 serve(request ->
@@ -174,6 +176,7 @@ class BrokenConnectionsIT {
     }
 
     @Test
+    @Tag("long")
     void aMissingKubeconfigIsNamed() {
         Path file = directory.resolve("missing");
         assertFailures(file, 1, file.toString(), Arrival.REFUSED);

@@ -138,10 +138,26 @@ class FailureReporterIT {
 
             assertThat(new String(process.getErrorStream().readAllBytes(), UTF_8))
                     .startsWith("error: cannot connect to")
-                    .contains("certification path")
+                    .contains("certification path", "check the kubeconfig's server")
                     .endsWith("Nothing was changed.\n")
                     .hasLineCount(2);
             assertThat(process.waitFor()).isOne();
+        }
+    }
+
+    @Test
+    void anOversizedManifestIsRefusedForCertain() throws Exception {
+        Path manifest = Files.writeString(directory.resolve("large"), "#".repeat(300_000));
+        try (var server =
+                new CliFixture(
+                        directory,
+                        new InMemoryStore(),
+                        new FakeControlCluster(),
+                        target -> target.write(0))) {
+            CommandResult result = server.runAgainstServer("place", "-f", manifest.toString());
+
+            assertThat(result.err()).contains("256 KiB").hasLineCount(1);
+            assertThat(result.exitCode()).isOne();
         }
     }
 
@@ -195,6 +211,7 @@ class FailureReporterIT {
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                                 "@../deploy/jvm/cli.options",
                                 "--enable-native-access=ALL-UNNAMED",
+                                "-Dio.netty.machineId=malformed", // makes Netty warn
                                 "-cp",
                                 System.getProperty("java.class.path"),
                                 Portolan.class.getName()));
