@@ -38,6 +38,15 @@ class ReleaseFilesIT {
     }
 
     @Test
+    void onlyTheDaemonUsesItsAotCache() throws Exception {
+        String script =
+                "mkdir -p lib; touch a.jar a.aot; \"$1\"/deploy/jvm/run echo ./a.jar \"$2\"";
+
+        assertThat(shell().run(script, ROOT, "daemon")).contains("-XX:AOTCache=./a.aot");
+        assertThat(shell().run(script, ROOT, "status")).doesNotContain("AOTCache");
+    }
+
+    @Test
     void allFilesNameTheSameVersion() throws Exception {
         String version = portolan("--version").strip().replace("portolan ", "");
 
