@@ -79,7 +79,7 @@ class AgentChartIT {
     void bothAgentsGetThePullSecrets() {
         String values =
                 "{member: a, federation: f, controlNodes: ['https://c:8443'], volumes: true,"
-                    + " pullSecrets: [one, two]}";
+                        + " pullSecrets: [one, two]}";
 
         assertThat(KubectlApply.read("chart", CHART.template(values)))
                 .filteredOn(object -> object.kind().matches("Deployment|DaemonSet"))
