@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Compares the desired state with a member cluster's objects, and plans the applies and deletes.
@@ -50,10 +51,10 @@ final class ApplyPlanner {
      */
     ApplyPlan plan(ApplyContext context, Map<ResourceKey, Set<String>> driftBaselines) {
         manifests.startPass();
-        Input input = new Input(context, driftBaselines, new HashMap<>());
+        List<ApplyPlan.Apply> applies = new ArrayList<>();
+        Input input = new Input(context, driftBaselines, new HashMap<>(), applies::add);
         Set<Namespace> usedNamespaces = new HashSet<>();
         Set<ResourceType> usedTypes = new HashSet<>();
-        List<ApplyPlan.Apply> applies = new ArrayList<>();
         List<ResourceKey> deletes = new ArrayList<>();
         Map<ResourceKey, String> waiting = new HashMap<>();
         Set<Namespace> drainingNamespaces = new HashSet<>();
@@ -178,7 +179,8 @@ final class ApplyPlanner {
     private record Input(
             ApplyContext context,
             Map<ResourceKey, Set<String>> driftBaselines,
-            Map<ResourceKey, Set<String>> newDriftBaselines) {}
+            Map<ResourceKey, Set<String>> newDriftBaselines,
+            Consumer<ApplyPlan.Apply> despiteFailure) {}
 
     /**
      * Plans the Namespace of propagated objects, if it has labels or annotations to add or remove.
@@ -277,11 +279,16 @@ final class ApplyPlanner {
                 context.facts().autoscalers().containsKey(desired.key())
                         ? desired.shares().getOrDefault(context.member(), replicas)
                         : replicas;
-        return planApplyIfChanged(
-                input,
-                desired.key(),
-                manifests.render(desired, context.cluster(), manifestReplicas),
-                live);
+        try {
+            Document body = manifests.render(desired, context.cluster(), manifestReplicas);
+            return planApplyIfChanged(input, desired.key(), body, live);
+        } catch (OverrideFailure e) {
+            Optional.ofNullable(live)
+                    .flatMap(
+                            copy -> LastCopyRule.plan(desired, replicas, copy, context, federation))
+                    .ifPresent(input.despiteFailure());
+            throw e;
+        }
     }
 
     private static Optional<ApplyPlan.Apply> planApplyIfChanged(

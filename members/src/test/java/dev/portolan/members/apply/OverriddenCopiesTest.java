@@ -87,6 +87,43 @@ class OverriddenCopiesTest extends ApplyPlannerFixture {
     }
 
     @Test
+    void aFailingRuleDoesNotKeepTheCopyFromScalingDown() {
+        putPolicy(policy("p").withOverride(label("a", "1")));
+        applyAll();
+        putPolicy(policy("p").withOverride(BROKEN));
+        var _ = replan();
+        desiredObjects.compute(
+                WEB,
+                (_, web) ->
+                        new DesiredObject(web.template(), 1, Map.of(FRA, 1))
+                                .withOverrides(web.overrides()));
+
+        ApplyPlan plan = plan();
+        Document body = plan.applies().getFirst().body();
+        assertThat(body.at("spec", "replicas").asInt()).isOne();
+        assertThat(body.labels()).containsEntry("a", "1");
+        assertThat(plan.waiting().get(WEB)).contains("broken");
+
+        liveObjects.put(WEB, body);
+        assertThat(plan().applies()).isEmpty();
+    }
+
+    @Test
+    void aFailingRuleDoesNotKeepAProtectedWorkloadFromStarting() {
+        putPolicy(policy("p"));
+        applyAll();
+        liveObjects.compute(
+                WEB, (_, copy) -> copy.edit(root -> root.withObject("/spec").put("replicas", 0)));
+        putPolicy(policy("p").withOverride(BROKEN));
+        assertThat(replan().applies()).isEmpty();
+
+        desiredObjects.compute(WEB, (_, web) -> web.withProtection(true, Map.of()));
+        assertThat(plan().applies())
+                .extracting(apply -> apply.body().at("spec", "replicas").asInt())
+                .containsExactly(2);
+    }
+
+    @Test
     void aDeletedPolicyDoesNotStripTheOverridesFromARunningCopy() {
         putPolicy(policy("p").withOverride(label("a", "1")));
         applyAll();
