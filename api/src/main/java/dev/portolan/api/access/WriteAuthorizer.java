@@ -92,6 +92,7 @@ public final class WriteAuthorizer {
             policyAuthorizer.checkSelectedAdmission(write);
             checkReservation(write);
             checkOwners(write);
+            new QuotaBypassAuthorizer(rbacAuthorizer, objectLister).check(write);
         }
         if (EscalationCheck.appliesTo(write)) {
             escalation.check(write);

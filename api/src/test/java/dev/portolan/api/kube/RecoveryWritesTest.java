@@ -20,12 +20,12 @@ final class RecoveryWritesTest {
     @Test
     void dependenciesMayNotFormACycle() {
         String applications = PORTOLAN_API + "protectedapplications";
-        expect(201, "root", "POST", applications, application("db"));
-        expect(201, "root", "POST", applications, application("cart"));
-        expect(200, "root", "PATCH", applications + "/cart", "{'spec':{'dependsOn':['db']}}");
+        api.expect(201, "root", "POST", applications, application("db"));
+        api.expect(201, "root", "POST", applications, application("cart"));
+        api.expect(200, "root", "PATCH", applications + "/cart", "{'spec':{'dependsOn':['db']}}");
 
         assertThat(
-                        expect(
+                        api.expect(
                                         422,
                                         "root",
                                         "PATCH",
@@ -37,39 +37,39 @@ final class RecoveryWritesTest {
 
     @Test
     void aRecoveryNeedsPlaceOnItsTargetAndAttestOnTheStoppedMember() {
-        expect(201, "root", "POST", BINDINGS, binding("edda", "edit"));
+        api.expect(201, "root", "POST", BINDINGS, binding("edda", "edit"));
         String operations = PORTOLAN_API + "recoveryoperations";
         String applications = PORTOLAN_API + "protectedapplications";
-        expect(201, "edda", "POST", applications, application("db"));
-        expect(
+        api.expect(201, "edda", "POST", applications, application("db"));
+        api.expect(
                 200,
                 "root",
                 "PATCH",
                 applications + "/db/status",
                 "{'status':{'replicas':[{'member':'lon'}]}}");
-        expect(403, "edda", "POST", operations, failover("explicit", ",'target':'lon'"));
-        expect(403, "edda", "POST", operations, failover("default", ""));
+        api.expect(403, "edda", "POST", operations, failover("explicit", ",'target':'lon'"));
+        api.expect(403, "edda", "POST", operations, failover("default", ""));
         grant("place", "lon");
-        expect(201, "edda", "POST", operations, failover("explicit", ",'target':'lon'"));
-        expect(201, "edda", "POST", operations, failover("default", ""));
+        api.expect(201, "edda", "POST", operations, failover("explicit", ",'target':'lon'"));
+        api.expect(201, "edda", "POST", operations, failover("default", ""));
 
         String attested = failover("attested", ",'attestStopped':'fra'");
-        expect(403, "edda", "POST", operations, attested);
+        api.expect(403, "edda", "POST", operations, attested);
         grant("attest", "lon");
-        expect(403, "edda", "POST", operations, attested);
+        api.expect(403, "edda", "POST", operations, attested);
         grant("attest", "fra");
-        expect(201, "edda", "POST", operations, attested);
+        api.expect(201, "edda", "POST", operations, attested);
 
-        expect(201, "root", "POST", BINDINGS, binding("edda", "cluster-admin"));
-        expect(422, "root", "PATCH", operations + "/explicit", "{'spec':{'target':'ams'}}");
-        expect(
+        api.expect(201, "root", "POST", BINDINGS, binding("edda", "cluster-admin"));
+        api.expect(422, "root", "PATCH", operations + "/explicit", "{'spec':{'target':'ams'}}");
+        api.expect(
                 403,
                 "edda",
                 "PATCH",
                 operations + "/explicit/status",
                 "{'status':{'target':'ams'}}");
         assertThat(
-                        expect(
+                        api.expect(
                                         422,
                                         "root",
                                         "POST",
@@ -81,21 +81,21 @@ final class RecoveryWritesTest {
 
     @Test
     void hooksNeedTheRightToChangeTheWorkload() {
-        expect(
+        api.expect(
                 201,
                 "root",
                 "POST",
                 RBAC + "clusterroles",
                 "{'metadata':{'name':'protect'},'rules':[{'verbs':['*'],'apiGroups':['portolan.dev'],'resources':['protectedapplications']}]}");
-        expect(201, "root", "POST", BINDINGS, binding("edda", "protect"));
+        api.expect(201, "root", "POST", BINDINGS, binding("edda", "protect"));
         String applications = PORTOLAN_API + "protectedapplications";
         String hooks = "{'spec':{'hooks':{'before':['sync']}}}";
-        expect(201, "edda", "POST", applications, application("db"));
-        assertThat(expect(403, "edda", "PATCH", applications + "/db", hooks).text("message"))
+        api.expect(201, "edda", "POST", applications, application("db"));
+        assertThat(api.expect(403, "edda", "PATCH", applications + "/db", hooks).text("message"))
                 .contains("spec.hooks");
 
-        expect(201, "root", "POST", BINDINGS, binding("edda", "edit"));
-        expect(200, "edda", "PATCH", applications + "/db", hooks);
+        api.expect(201, "root", "POST", BINDINGS, binding("edda", "edit"));
+        api.expect(200, "edda", "PATCH", applications + "/db", hooks);
     }
 
     private static String failover(String name, String fields) {
@@ -105,23 +105,13 @@ final class RecoveryWritesTest {
 
     private void grant(String verb, String member) {
         String role = verb + "-" + member;
-        expect(
+        api.expect(
                 201,
                 "root",
                 "POST",
                 RBAC + "clusterroles",
                 "{'metadata':{'name':'%s'},'rules':[{'verbs':['%s'],'apiGroups':['portolan.dev'],'resources':['memberclusters'],'resourceNames':['%s']}]}"
                         .formatted(role, verb, member));
-        expect(201, "root", "POST", BINDINGS, binding("edda", role));
-    }
-
-    private InProcessApiClient.Response expect(
-            int code, String user, String method, String path, String json) {
-        InProcessApiClient.Response response =
-                api.callAs(user, method, path, json.replace('\'', '"'));
-        assertThat(response.code())
-                .as("%s %s: %s", method, path, response.text("message"))
-                .isEqualTo(code);
-        return response;
+        api.expect(201, "root", "POST", BINDINGS, binding("edda", role));
     }
 }

@@ -21,6 +21,9 @@ import java.util.Optional;
 public record PlacementQuota(Namespace namespace, String name, Spec spec) {
     public static final String KIND = "PlacementQuota";
 
+    /** The RBAC verb on {@code placementquotas} for the controls that let pods escape a quota. */
+    public static final String BYPASS_VERB = "bypass";
+
     /**
      * The limits, with the keys of a Kubernetes ResourceQuota (see {@link HardLimit}).
      *

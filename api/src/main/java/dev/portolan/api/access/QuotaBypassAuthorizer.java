@@ -1,0 +1,75 @@
+package dev.portolan.api.access;
+
+import dev.portolan.api.admission.AdmissionCheck;
+import dev.portolan.model.access.AccessRequest;
+import dev.portolan.model.policy.PlacementQuota;
+import dev.portolan.model.policy.PropagationAnnotations;
+import dev.portolan.model.policy.PropagationRule;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceType;
+
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Authorizes the propagation controls with which pods keep running after their PlacementQuota has
+ * stopped counting them. Turning one on needs {@link PlacementQuota#BYPASS_VERB} on each quota of
+ * the namespace. Thread-safe.
+ */
+record QuotaBypassAuthorizer(
+        RbacAuthorizer rbacAuthorizer, AdmissionCheck.ObjectLister objectLister) {
+
+    void check(ObjectWrite write) {
+        if (write.key().namespace().isNone() || !mayRunPods(write.type())) {
+            return;
+        }
+        Set<String> added = controls(write.type(), write.object());
+        write.oldObject().ifPresent(old -> added.removeAll(controls(write.type(), old)));
+        if (added.isEmpty()) {
+            return;
+        }
+        for (Document quota :
+                objectLister.list(ResourceType.PLACEMENT_QUOTAS, write.key().namespace())) {
+            rbacAuthorizer.require(
+                    write.caller(),
+                    AccessRequest.Resource.of(
+                                    PlacementQuota.BYPASS_VERB,
+                                    ResourceType.PLACEMENT_QUOTAS,
+                                    write.key().namespace())
+                            .withName(quota.name()),
+                    write.key(),
+                    added.iterator().next()
+                            + " can keep pods running beyond the PlacementQuota "
+                            + quota.name());
+        }
+    }
+
+    private static boolean mayRunPods(ResourceType type) {
+        return !type.group().isEmpty() || type.equals(ResourceType.PODS);
+    }
+
+    private static Set<String> controls(ResourceType type, Document object) {
+        Set<String> controls = new TreeSet<>();
+        if (PropagationAnnotations.isSuspended(object)) {
+            controls.add("the annotation " + PropagationAnnotations.SUSPEND);
+        }
+        if (PropagationAnnotations.onDelete(object)
+                .filter(PropagationRule.OnDelete.Keep::equals)
+                .isPresent()) {
+            controls.add("the annotation " + PropagationAnnotations.ON_DELETE);
+        }
+        if (type.equals(ResourceType.PLACEMENT_POLICIES)) {
+            PropagationRule rule = PropagationRule.read(object);
+            if (rule.suspend()) {
+                controls.add("spec.propagation.suspend");
+            }
+            if (rule.onDelete() == PropagationRule.OnDelete.Keep) {
+                controls.add("spec.propagation.onDelete");
+            }
+            rule.drift().ignore().stream()
+                    .filter(field -> !field.steps().getFirst().equals("metadata"))
+                    .forEach(field -> controls.add("ignoring drift at " + field));
+        }
+        return controls;
+    }
+}
