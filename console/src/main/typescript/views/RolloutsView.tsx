@@ -1,13 +1,13 @@
-import { useState } from "preact/hooks";
 import { paths } from "../api/client";
 import { useCollection } from "../api/hooks";
 import { keyOf } from "../api/informer";
 import type { Rollout, Wave } from "../api/types";
-import { clock, count, matches } from "../format";
+import { clock } from "../format";
 import { type Health, type Tone, URGENCY, workloadName } from "../model";
-import { href, type Route } from "../route";
-import { Conditions, Filter, LoadState, MemberLink, Note, Section, Status } from "../ui/parts";
+import type { Route } from "../route";
+import { Conditions, MemberLink, Note, Section, Status } from "../ui/parts";
 import { Table } from "../ui/Table";
+import { WorkloadList } from "../ui/WorkloadList";
 
 /** The tones of the states of rollouts, waves and members. All others are neutral. */
 const TONES: Record<string, Tone> = {
@@ -33,55 +33,18 @@ const health = (state = "Pending"): Health => ({
 const urgency = (rollout: Rollout) => URGENCY[health(rollout.status?.phase).tone];
 
 export function RolloutsView({ namespace, parameters: { selected } }: Route) {
-  const { items, error } = useCollection<Rollout>(paths.rollouts(namespace));
-  const [filter, setFilter] = useState("");
-  const shown = (items ?? [])
-    .filter((rollout) => matches(filter, keyOf(rollout), health(rollout.status?.phase).label))
-    .sort((a, b) => urgency(a) - urgency(b));
-  const current = selected ? items?.find((rollout) => keyOf(rollout) === selected) : shown[0];
   return (
-    <div class="split list-left">
-      <div class="pane">
-        <div class="toolbar">
-          <Filter label="Filter rollouts" value={filter} onChange={setFilter} />
-          <span class="muted">{count(shown.length, "rollout")}</span>
-        </div>
-        <LoadState loaded={items} error={error} />
-        <div class="scroll">
-          {items && (
-            <Table
-              label="Rollouts"
-              rows={shown}
-              rowKey={keyOf}
-              link={(rollout) => href("rollouts", { selected: keyOf(rollout) })}
-              selected={current && keyOf(current)}
-              empty={items.length ? "No rollout matches." : "No workload is staged. Its policy needs spec.rollout."}
-              columns={[
-                {
-                  title: "Workload",
-                  cell: ({ spec, metadata }) => (
-                    <>
-                      {spec.workload.name}{" "}
-                      <small>
-                        {spec.workload.kind} in {metadata.namespace}
-                      </small>
-                    </>
-                  ),
-                },
-                { title: "Phase", cell: (rollout) => <Status {...health(rollout.status?.phase)} /> },
-              ]}
-            />
-          )}
-        </div>
-      </div>
-      <aside class="pane detail" aria-label="Details">
-        {current ? (
-          <Progress key={keyOf(current)} rollout={current} />
-        ) : (
-          items && selected && <Note>{selected} has no rollout.</Note>
-        )}
-      </aside>
-    </div>
+    <WorkloadList
+      noun="rollout"
+      collection={useCollection<Rollout>(paths.rollouts(namespace))}
+      selected={selected}
+      statusTitle="Phase"
+      health={(rollout) => health(rollout.status?.phase)}
+      order={(a, b) => urgency(a) - urgency(b)}
+      empty="No workload is staged. Its policy needs spec.rollout."
+      missing="has no rollout."
+      detail={(rollout) => <Progress key={keyOf(rollout)} rollout={rollout} />}
+    />
   );
 }
 

@@ -1,69 +1,27 @@
-import { useState } from "preact/hooks";
 import { paths, url } from "../api/client";
 import { useCollection, useQuery } from "../api/hooks";
 import { keyOf } from "../api/informer";
 import type { Explanation, Placement, Verdict } from "../api/types";
-import { clock, count, matches } from "../format";
+import { clock } from "../format";
 import { placementHealth, readyOn, workloadName } from "../model";
-import { href, type Route } from "../route";
-import { Bar, Conditions, Filter, LoadState, MemberLink, Note, Section, Shares, Status } from "../ui/parts";
+import type { Route } from "../route";
+import { Bar, Conditions, LoadState, MemberLink, Note, Section, Shares, Status } from "../ui/parts";
 import { type Column, Table } from "../ui/Table";
+import { WorkloadList } from "../ui/WorkloadList";
 
 export function WorkloadsView({ namespace, parameters: { selected } }: Route) {
-  const { items, error } = useCollection<Placement>(paths.placements(namespace));
-  const [filter, setFilter] = useState("");
-  const shown = (items ?? []).filter((placement) =>
-    matches(
-      filter,
-      keyOf(placement),
-      placementHealth(placement).label,
-      ...(placement.spec.clusters ?? []).map((share) => share.cluster),
-    ),
-  );
-  const current = selected ? items?.find((placement) => keyOf(placement) === selected) : shown[0];
   return (
-    <div class="split list-left">
-      <div class="pane">
-        <div class="toolbar">
-          <Filter label="Filter workloads" value={filter} onChange={setFilter} />
-          <span class="muted">{count(shown.length, "workload")}</span>
-        </div>
-        <LoadState loaded={items} error={error} />
-        <div class="scroll">
-          {items && (
-            <Table
-              label="Workloads"
-              rows={shown}
-              rowKey={keyOf}
-              link={(placement) => href("workloads", { selected: keyOf(placement) })}
-              selected={current && keyOf(current)}
-              empty={items.length ? "No workload matches." : "No workload is placed. A PlacementPolicy must select it."}
-              columns={[
-                {
-                  title: "Workload",
-                  cell: ({ spec, metadata }) => (
-                    <>
-                      {spec.workload.name}{" "}
-                      <small>
-                        {spec.workload.kind} in {metadata.namespace}
-                      </small>
-                    </>
-                  ),
-                },
-                { title: "Health", cell: (placement) => <Status {...placementHealth(placement)} /> },
-              ]}
-            />
-          )}
-        </div>
-      </div>
-      <aside class="pane detail" aria-label="Details">
-        {current ? (
-          <Decision key={keyOf(current)} placement={current} />
-        ) : (
-          items && selected && <Note>{selected} has no placement.</Note>
-        )}
-      </aside>
-    </div>
+    <WorkloadList
+      noun="workload"
+      collection={useCollection<Placement>(paths.placements(namespace))}
+      selected={selected}
+      statusTitle="Health"
+      health={placementHealth}
+      keywords={(placement) => (placement.spec.clusters ?? []).map((share) => share.cluster)}
+      empty="No workload is placed. A PlacementPolicy must select it."
+      missing="has no placement."
+      detail={(placement) => <Decision key={keyOf(placement)} placement={placement} />}
+    />
   );
 }
 

@@ -18,7 +18,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import java.util.List;
@@ -38,16 +37,7 @@ public final class ExplainCommand implements Callable<Integer> {
     @Mixin private ScoreDetailsOption scores;
     @Mixin private OutputOptions output;
 
-    @Parameters(
-            paramLabel = "KIND/NAME",
-            description = "The workload, for example deployment/frontend.")
-    private String workload;
-
-    @Option(
-            names = {"-n", "--namespace"},
-            paramLabel = "NAMESPACE",
-            description = "The workload's namespace (default: from the kubeconfig context).")
-    private String namespace = "";
+    @Mixin private WorkloadArgument workload;
 
     @Mixin private ControlAccessOptions server;
 
@@ -73,16 +63,11 @@ public final class ExplainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        String[] parts = workload.split("/", -1);
-        if (parts.length != 2 || parts[0].isEmpty() || parts[1].isEmpty()) {
-            throw new ClientException(
-                    "\"" + workload + "\" is not KIND/NAME, for example deployment/frontend");
-        }
+        String kind = workload.kind();
         UserKubeconfig config = server.kubeconfig();
-        Namespace workloadNamespace =
-                Namespace.of(namespace.isEmpty() ? config.namespace() : namespace);
         try (ControlClient client = new ControlClient(config)) {
-            Placement placement = findPlacement(client, workloadNamespace, parts[0], parts[1]);
+            Placement placement =
+                    findPlacement(client, workload.namespace(config), kind, workload.name());
             Explanation found = explain(config, placement);
             output.print(
                     found,

@@ -15,7 +15,6 @@ import dev.portolan.model.workload.WorkloadRef;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
 import java.time.Duration;
@@ -39,25 +38,13 @@ public final class RolloutCommand {
 
     /** The workload that a subcommand acts on. */
     static final class Target {
-        @Parameters(
-                paramLabel = "KIND/NAME",
-                description = "The workload, for example deployment/frontend.")
-        private String workload;
-
-        @Option(
-                names = {"-n", "--namespace"},
-                paramLabel = "NAMESPACE",
-                description = "The workload's namespace (default: from the kubeconfig context).")
-        private String namespace = "";
+        @Mixin private WorkloadArgument workload;
 
         private String path(UserKubeconfig config) {
-            String[] parts = workload.split("/", -1);
-            if (parts.length != 2 || parts[0].isEmpty() || parts[1].isEmpty()) {
-                throw new ClientException(
-                        "\"" + workload + "\" is not KIND/NAME, for example deployment/frontend");
-            }
-            var in = Namespace.of(namespace.isEmpty() ? config.namespace() : namespace);
-            String name = new WorkloadRef("apps/v1", parts[0], in, parts[1]).placementName();
+            Namespace in = workload.namespace(config);
+            String name =
+                    new WorkloadRef("apps/v1", workload.kind(), in, workload.name())
+                            .placementName();
             return ControlClient.path(ResourceType.ROLLOUTS, "v1alpha1", in, name);
         }
 
