@@ -19,6 +19,7 @@ import dev.portolan.scheduler.filter.PluginFilter;
 import dev.portolan.scheduler.filter.PrimaryVolumeFilter;
 import dev.portolan.scheduler.filter.QuotaFilter;
 import dev.portolan.scheduler.filter.ReadinessFilter;
+import dev.portolan.scheduler.filter.RolloutFilter;
 import dev.portolan.scheduler.filter.StartedJobFilter;
 import dev.portolan.scheduler.filter.StorageClassFilter;
 import dev.portolan.scheduler.filter.SuspensionFilter;
@@ -74,6 +75,7 @@ public record SchedulerProfile(
                         new ReadinessFilter(),
                         new OverrideFilter(),
                         new SuspensionFilter(),
+                        new RolloutFilter(),
                         new WorkloadAffinityFilter(),
                         new WorkloadAntiAffinityFilter(),
                         new PrimaryVolumeFilter(),

@@ -232,6 +232,7 @@ class VolumeAffinityTest {
                         List.of(),
                         Map.of(),
                         claims,
-                        PlacePermission.EVERYWHERE));
+                        PlacePermission.EVERYWHERE,
+                        Set.of()));
     }
 }

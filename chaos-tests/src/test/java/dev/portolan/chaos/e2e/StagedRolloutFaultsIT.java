@@ -18,11 +18,10 @@ import java.util.List;
 @EndToEnd
 @Tag("long")
 class StagedRolloutFaultsIT {
-    /** Alpha keeps two replicas, and is unhealthy while its copy has the label {@code broken}. */
+    /** A member is unhealthy while its copy has the label {@code broken}. */
     private static final String POLICY_PATCH =
             """
             {"spec": {
-              "replicas": {"limits": [{"clusters": {"clusterNames": ["alpha"]}, "min": 2, "max": 2}]},
               "tolerations": [{"key": "portolan.dev/unreachable", "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 0}],
               "rollout": {"gates": [{"name": "unbroken", "expression": "!('broken' in object.metadata.labels)"}]}}}
             """;
@@ -74,9 +73,36 @@ class StagedRolloutFaultsIT {
                     "-p",
                     "{\"spec\": {\"approval\": {\"version\": 2, \"wave\": \"production\"}}}");
             survivor.run("rollout", "status", "deployment/web", "--timeout=90s");
-            eventually(() -> assertThat(greetingsIn("gamma")).hasSize(4).containsOnly("hi"));
+            eventually(() -> assertThat(greetingsIn("gamma")).containsExactly("hi", "hi", "hi"));
+            eventually(() -> assertThat(greetingsIn("alpha")).containsExactly("hi", "hi", "hi"));
         } finally {
             federation.lab("start", "control-" + leader);
+            federation.lab("start", "beta");
+            federation.awaitHealthy();
+        }
+    }
+
+    @Test
+    void aFailoverThatOnlyTheCanaryCanTakeEndsTheRollout() {
+        control.run(
+                "patch",
+                "placementpolicy/web",
+                "--type=merge",
+                "-p",
+                "{\"spec\": {\"clusterAffinity\": {\"clusterNames\": [\"alpha\", \"beta\"]}}}");
+        eventually(() -> assertThat(greetingsIn("alpha")).hasSize(3));
+        control.run("set", "env", "deployment/web", "GREETING=hi");
+        awaitStatus(control, "waits for an approval");
+
+        federation.lab("stop", "beta");
+        try {
+            awaitStatus(control, "RolledBack");
+            eventually(() -> assertThat(greetingsIn("alpha")).hasSize(6).containsOnly("hello"));
+            assertThat(namespace.events("web", "WaveFailed"))
+                    .singleElement()
+                    .asString()
+                    .contains("no member with version 1 had room");
+        } finally {
             federation.lab("start", "beta");
             federation.awaitHealthy();
         }

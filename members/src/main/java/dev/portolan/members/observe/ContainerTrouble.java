@@ -20,11 +20,11 @@ import java.util.stream.Stream;
  * earlier templates do not count, so a broken version is not held against its successor.
  *
  * @param failure the reason why a container cannot start; empty if there is none
+ * @param blocking the pods of earlier templates that block the update of a StatefulSet
  */
-public record ContainerTrouble(int restarts, String failure) {
-    public static final ContainerTrouble NONE = new ContainerTrouble(0, "");
+public record ContainerTrouble(int restarts, String failure, List<BlockingPod> blocking) {
+    public static final ContainerTrouble NONE = new ContainerTrouble(0, "", List.of());
 
-    private static final String STATEFUL_SET_LABEL = "controller-revision-hash";
     private static final String DAEMON_SET_LABEL = "pod-template-generation";
     private static final String DAEMON_SET_ANNOTATION = "deprecated.daemonset.template.generation";
     private static final Set<String> IMAGE_FAILURES =
@@ -45,8 +45,9 @@ public record ContainerTrouble(int restarts, String failure) {
                         .put("reason", waitingReason(container));
             }
         }
-        for (String label : List.of(STATEFUL_SET_LABEL, DAEMON_SET_LABEL)) {
-            if (!troubled.isEmpty() && pod.has("metadata", "labels", label)) {
+        boolean needsRevision = !troubled.isEmpty() || !InventoryCollector.isReady(pod);
+        for (String label : List.of(BlockingPod.REVISION_LABEL, DAEMON_SET_LABEL)) {
+            if (needsRevision && pod.has("metadata", "labels", label)) {
                 cached.withObject("/metadata/labels")
                         .set(label, pod.at("metadata", "labels", label));
             }
@@ -73,14 +74,16 @@ public record ContainerTrouble(int restarts, String failure) {
                                                 container.path("image").asText(),
                                                 waitingReason(container)))
                         .min(Comparator.naturalOrder())
-                        .orElse(""));
+                        .orElse(""),
+                BlockingPod.find(copy, pods));
     }
 
     private static boolean isCurrent(Document pod, Document copy, MemberSnapshot snapshot) {
         JsonNode owner = pod.at("metadata", "ownerReferences").path(0);
         return switch (owner.path("kind").asText()) {
             case "StatefulSet" ->
-                    hasLabel(pod, STATEFUL_SET_LABEL, copy.text("status", "updateRevision"));
+                    hasLabel(
+                            pod, BlockingPod.REVISION_LABEL, copy.text("status", "updateRevision"));
             case "DaemonSet" ->
                     hasLabel(
                             pod,

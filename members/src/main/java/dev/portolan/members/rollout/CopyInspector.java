@@ -108,6 +108,17 @@ final class CopyInspector {
                                                 ManagedMetadata.share(copy).orElse(0))));
     }
 
+    /** Returns the member's manifest at its share; empty if an override fails. */
+    Optional<Document> render(DesiredObject object, MemberCluster member) {
+        try {
+            return Optional.of(
+                    manifests.render(
+                            object, member, object.shares().getOrDefault(member.name(), 0)));
+        } catch (OverrideFailure e) {
+            return Optional.empty();
+        }
+    }
+
     private static Finding unobserved() {
         return new Finding(Verdict.UNOBSERVED, "");
     }
@@ -141,6 +152,7 @@ final class CopyInspector {
             objects =
                     Stream.concat(configuration, Stream.of(desired.key()))
                             .flatMap(key -> snapshot.desired(key).stream())
+                            .filter(object -> object.shares().containsKey(member.name()))
                             .map(object -> object.in(member.name()))
                             .toList();
         }

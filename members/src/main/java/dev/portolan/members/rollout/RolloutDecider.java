@@ -63,13 +63,16 @@ final class RolloutDecider {
 
     static Step step(Rollout.Status status, RolloutInput input) {
         var decider = new RolloutDecider(status, input);
+        if (status.isBypassedBy(input.shares())) {
+            decider.interrupt();
+        }
         decider.acceptEdit(status);
         switch (decider.phase) {
             case Progressing -> decider.advance();
             case RollingBack -> decider.followRollback();
             case Complete, RolledBack, Failed -> {}
         }
-        return new Step(decider.toStatus(status), decider.wakeAt);
+        return new Step(decider.toStatus(status).withShares(input.shares()), decider.wakeAt);
     }
 
     /**
@@ -91,6 +94,7 @@ final class RolloutDecider {
                 List.of(),
                 stable.stream().toList(),
                 List.of(),
+                Optional.empty(),
                 List.of());
     }
 
@@ -110,11 +114,37 @@ final class RolloutDecider {
             if (!members.isEmpty() || !wave.equals(RolloutRule.REST)) {
                 WaveStatus fresh = WaveStatus.pending(wave.name(), members);
                 regrouped.add(
-                        before.map(stored -> stored.withMembers(members))
+                        before.map(stored -> withMembers(stored, members))
                                 .orElse(phase == Phase.Complete ? skipped(fresh) : fresh));
             }
         }
         return regrouped;
+    }
+
+    /** A wave that needs an approval still needs it after it has lost all its members. */
+    private WaveStatus withMembers(WaveStatus wave, List<MemberProgress> members) {
+        boolean needsApproval =
+                phase == Phase.Progressing
+                        && wave.state() == WaveStatus.State.Pending
+                        && members.isEmpty()
+                        && !wave.members().isEmpty()
+                        && input.rule().wave(wave.name()).approval();
+        return (needsApproval ? wave.enter(WaveStatus.State.AwaitingApproval, input.now()) : wave)
+                .withMembers(members);
+    }
+
+    /**
+     * Ends the rollout, so that replicas which must move to an updated member keep their version.
+     */
+    private void interrupt() {
+        message =
+                "version %d was stopped, because replicas had to move and no member with version %d had room for them"
+                        .formatted(target, stable);
+        waves.replaceAll(wave ->
+                wave.name().equals(currentWave)
+                        ? wave.enter(WaveStatus.State.Failed, input.now())
+                        : wave);
+        rollBackAll();
     }
 
     private void acceptEdit(Rollout.Status status) {
@@ -222,8 +252,12 @@ final class RolloutDecider {
                 .forEach(member -> drained.add(member.cluster()));
         if (stable == Rollout.NO_VERSION) {
             phase = Phase.Failed;
-            return;
+        } else {
+            rollBackAll();
         }
+    }
+
+    private void rollBackAll() {
         phase = Phase.RollingBack;
         waves.replaceAll(
                 wave -> wave.withMembers(wave.members().stream().map(this::rollBack).toList()));
@@ -272,6 +306,7 @@ final class RolloutDecider {
                 waves,
                 versions.stream().filter(version -> used.contains(version.number())).toList(),
                 List.copyOf(drained),
+                Optional.empty(),
                 wavesPopulated().mergeInto(before.conditions()));
     }
 

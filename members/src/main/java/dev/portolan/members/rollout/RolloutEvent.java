@@ -64,8 +64,12 @@ record RolloutEvent(Severity severity, String reason, String message) {
                     Optional.of(
                             warning(
                                     "RollingBack",
-                                    "all members return to version %d; meanwhile clients avoid %s"
-                                            .formatted(stable, status.drained())));
+                                    "all members return to version "
+                                            + stable
+                                            + (status.drained().isEmpty()
+                                                    ? ""
+                                                    : "; meanwhile clients avoid "
+                                                            + status.drained())));
             case RolledBack ->
                     Optional.of(normal("RolledBack", "all members run version " + stable));
             case Failed ->

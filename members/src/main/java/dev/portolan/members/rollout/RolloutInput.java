@@ -14,6 +14,7 @@ import java.util.Objects;
  *
  * @param requests the Rollout's spec, with the approval or retry that a user has asked for
  * @param members the members that the workload is placed on
+ * @param shares the replicas that its Placement gives each member
  * @param mayStartWave false while the workload is paused or an edit is not complete
  * @param watchedSince the time at which this node became the leader. No deadline runs before it,
  *     because nothing is applied while there is no leader
@@ -23,6 +24,7 @@ record RolloutInput(
         Rollout.Spec requests,
         Edit edit,
         Map<ClusterName, MemberObservation> members,
+        Map<ClusterName, Integer> shares,
         boolean mayStartWave,
         Instant watchedSince,
         Instant now) {

@@ -102,7 +102,12 @@ final class RolloutReconciler {
     private Result advance(StagedWorkload workload, Rollout rollout, RolloutRule rule, Pass pass) {
         Rollout.Status before = rollout.status();
         Optional<Instant> settlesAt = edits.settlesAt(workload, pass.now());
-        Rollout.Status status = withStableDependencies(workload, before);
+        Rollout.Status status =
+                new OlderDependencies(inspector)
+                        .complete(
+                                workload,
+                                withStableDependencies(workload, before),
+                                pass.snapshot());
         Edit edit = new Edit.None();
         if (settlesAt.filter(time -> !time.isAfter(pass.now())).isPresent()
                 && !workload.isPaused()
@@ -111,7 +116,7 @@ final class RolloutReconciler {
                 if (workload.isEdited()) {
                     edit = toEdit(workload, before, pass);
                 } else {
-                    status = before.withVersion(amendedTarget(workload, pass));
+                    status = status.withVersion(amendedTarget(workload, pass));
                 }
             } catch (StoreException | DocumentException e) {
                 if (e instanceof StoreException failure && !RolloutWriter.isRefusal(failure)) {
@@ -151,6 +156,7 @@ final class RolloutReconciler {
                         requests,
                         edit,
                         inspector.observe(workload, rule, status, pass.snapshot(), pass.views()),
+                        workload.shares(),
                         mayStartWave,
                         leaderSince,
                         pass.now()));

@@ -107,7 +107,12 @@ final class RunningVersion {
                     return Optional.ofNullable(state.byKey().get(workload.template().key()))
                             .map(desired ->
                                     new Found(
-                                            VersionContent.of(desired, state, objects),
+                                            VersionContent.of(
+                                                    desired,
+                                                    placement.spec().dependencies(),
+                                                    List.of(),
+                                                    state,
+                                                    objects),
                                             placement.spec().dependencies()));
                 });
     }

@@ -36,11 +36,13 @@ record WaveStep(WaveStatus wave, String message, Optional<Instant> wakeAt) {
         var turn = new Turn(rule, target, input);
         WaveStatus current = approver.map(wave::withApprover).orElse(wave);
         if (wave.members().isEmpty()) {
-            // Going on by itself would let a canary pass by failing altogether.
-            return wave.state().isRunning() && !isLast && approver.isEmpty()
+            // An emptied wave waits. Otherwise an outage would bypass the canary or an approval.
+            boolean isRunning = wave.state().isRunning();
+            boolean waits = (isRunning && !isLast) || wave.state() == State.AwaitingApproval;
+            return waits && approver.isEmpty()
                     ? turn.stay(
                             current,
-                            State.Updating,
+                            isRunning ? State.Updating : State.AwaitingApproval,
                             "has lost its members; approve it to go on without them")
                     : turn.stay(current, State.Skipped, "has no members");
         }

@@ -28,6 +28,7 @@ import dev.portolan.members.observe.PodRefusalEvents;
 import dev.portolan.members.report.AppliedTypes;
 import dev.portolan.members.report.FederationSnapshot;
 import dev.portolan.members.report.FederationSnapshotCache;
+import dev.portolan.members.rollout.BlockingPodRemover;
 import dev.portolan.model.cluster.AdoptionScope;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -77,6 +78,7 @@ final class MemberSession implements AutoCloseable {
     private final MemberProber prober;
     private final PodRefusalEvents refusalEvents;
     private final ManifestApplier applier;
+    private final BlockingPodRemover blockingPods;
     private final ImportPlanner importPlanner;
     private final ExportReporter exportReporter;
     private final LoopSignal applySignal = new LoopSignal();
@@ -139,6 +141,9 @@ final class MemberSession implements AutoCloseable {
                         clock,
                         this::recordObjectEvent,
                         writes);
+        blockingPods =
+                new BlockingPodRemover(
+                        connection, federation, leadership, this::recordObjectEvent, writes);
     }
 
     MemberConnection connection() {
@@ -245,6 +250,7 @@ final class MemberSession implements AutoCloseable {
                         applier.reconcile(applyContext(snapshot, member, view));
                 statusCache.setProblems(connection.member(), problems);
                 statusCache.setFindings(connection.member(), applier.findings());
+                blockingPods.reconcile(snapshot, member.cluster(), view);
                 if (applier.hasBacklog()) {
                     applySignal.raise();
                 }

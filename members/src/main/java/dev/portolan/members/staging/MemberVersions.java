@@ -1,6 +1,7 @@
 package dev.portolan.members.staging;
 
 import dev.portolan.members.staging.VersionContent.Part;
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.ResourceKey;
 
 import java.util.HashMap;
@@ -21,9 +22,14 @@ final class MemberVersions {
 
     private record Used(Part part, ResourceKey user) {}
 
+    private final ClusterName member;
     private final Map<ResourceKey, Assignment> assignments = new TreeMap<>();
     private final Map<ResourceKey, Used> configuration = new HashMap<>();
     private final Map<ResourceKey, String> heldBack = new HashMap<>();
+
+    MemberVersions(ClusterName member) {
+        this.member = member;
+    }
 
     /**
      * @param version empty to leave the workload's copy as it is
@@ -38,15 +44,19 @@ final class MemberVersions {
         do {
             before = heldBack.size();
             configuration.clear();
-            assignments.forEach((user, assigned) ->
-                    assigned.version().ifPresent(version -> offer(user, version)));
+            assignments.forEach(this::offer);
             assignments.replaceAll(this::holdBackIfAhead);
         } while (heldBack.size() > before);
     }
 
-    private void offer(ResourceKey user, StoredVersion version) {
-        version.content()
-                .configuration()
+    private Map<ResourceKey, Part> configurationOf(Assignment assigned) {
+        return assigned.version()
+                .map(version -> assigned.workload().configurationIn(member, version.content()))
+                .orElse(Map.of());
+    }
+
+    private void offer(ResourceKey user, Assignment assigned) {
+        configurationOf(assigned)
                 .forEach((key, part) ->
                         configuration.merge(
                                 key,
@@ -58,10 +68,7 @@ final class MemberVersions {
     }
 
     private Assignment holdBackIfAhead(ResourceKey user, Assignment assigned) {
-        if (assigned.version().isEmpty()) {
-            return assigned;
-        }
-        for (var entry : assigned.version().get().content().configuration().entrySet()) {
+        for (var entry : configurationOf(assigned).entrySet()) {
             Used used = configuration.get(entry.getKey());
             Part wanted = entry.getValue();
             if (used == null || used.part().hasDataOf(wanted)) {

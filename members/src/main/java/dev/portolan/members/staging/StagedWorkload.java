@@ -1,6 +1,9 @@
 package dev.portolan.members.staging;
 
+import com.google.common.collect.Maps;
+
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.RolloutRule;
 import dev.portolan.model.resource.ResourceKey;
@@ -11,6 +14,8 @@ import dev.portolan.model.rollout.Rollout;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -39,6 +44,14 @@ public record StagedWorkload(
         return rollout.map(Rollout::status);
     }
 
+    /** Returns the replicas that the Placement gives each member. */
+    public Map<ClusterName, Integer> shares() {
+        return placement.spec().clusters().stream()
+                .collect(
+                        Collectors.toMap(
+                                ClusterReplicas::cluster, ClusterReplicas::replicas, Math::max));
+    }
+
     public Optional<StoredVersion> stable() {
         return status().flatMap(status -> version(status.stableVersion()));
     }
@@ -54,6 +67,26 @@ public record StagedWorkload(
     /** Returns true if users have made a change that is not yet the target version. */
     public boolean isEdited() {
         return target().filter(target -> written.includes(target.content())).isEmpty();
+    }
+
+    /** Returns a version's configuration, without what only the overrides of other members name. */
+    Map<ResourceKey, VersionContent.Part> configurationIn(
+            ClusterName member, VersionContent version) {
+        Set<ResourceKey> namedByOverrides = version.namedByOverrides();
+        return Maps.filterKeys(
+                version.configuration(),
+                key -> !namedByOverrides.contains(key) || needsIn(member, key));
+    }
+
+    /** Returns true if the Placement or a version has the object as a dependency in the member. */
+    private boolean needsIn(ClusterName member, ResourceKey key) {
+        return Stream.concat(
+                        placement.spec().dependencies().stream(),
+                        versions.values().stream()
+                                .flatMap(known -> known.version().dependencies().stream()))
+                .anyMatch(dependency ->
+                        dependency.clusters().contains(member)
+                                && dependency.key(placement.namespace()).equals(key));
     }
 
     /** Returns true after {@code kubectl rollout pause}. */

@@ -108,7 +108,12 @@ final class StagedWorkloadReader {
                         placement,
                         desired.template(),
                         rule.filter(_ -> !isMovingToStagingPolicy),
-                        VersionContent.of(desired, state, this::get),
+                        VersionContent.of(
+                                desired,
+                                placement.spec().dependencies(),
+                                versions.values(),
+                                state,
+                                this::get),
                         stored,
                         rollout,
                         versions));

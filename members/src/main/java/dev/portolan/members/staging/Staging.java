@@ -7,7 +7,6 @@ import dev.portolan.members.apply.DesiredState;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
-import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.Revision;
@@ -70,7 +69,9 @@ public final class Staging {
     private void assignVersions(StagedWorkload workload) {
         workloads.put(workload.template().key(), workload);
         Map<ClusterName, Integer> listed = new HashMap<>();
+        // The controller's rollback comes a moment after the Placement that causes it.
         workload.status().stream()
+                .filter(status -> !status.isBypassedBy(workload.shares()))
                 .flatMap(Rollout.Status::members)
                 .forEach(member -> listed.put(member.cluster(), member.version()));
         for (ClusterName member : membersOf(workload)) {
@@ -204,27 +205,18 @@ public final class Staging {
                 versions.versionOf(workload.template().key())
                         .map(StoredVersion::content)
                         .orElse(workload.written());
-        content.configuration()
-                .forEach((key, part) -> {
-                    Document newest =
-                            byKey.computeIfAbsent(
-                                            key,
-                                            _ ->
-                                                    unplaced(
-                                                            objects.apply(key)
-                                                                    .orElse(
-                                                                            deleted(
-                                                                                    workload, key,
-                                                                                    part))))
-                                    .template()
-                                    .content();
-                    pins.computeIfAbsent(key, _ -> new HashMap<>())
-                            .put(
-                                    member,
-                                    versions.configuration(key)
-                                            .map(used -> used.pin(newest, 0))
-                                            .orElseGet(Pin.Held::new));
-                });
+        for (var entry : workload.configurationIn(member, content).entrySet()) {
+            ResourceKey key = entry.getKey();
+            StoredObject standIn = deleted(workload, key, entry.getValue());
+            DesiredObject newest =
+                    byKey.computeIfAbsent(key, _ -> unplaced(objects.apply(key).orElse(standIn)));
+            pins.computeIfAbsent(key, _ -> new HashMap<>())
+                    .put(
+                            member,
+                            versions.configuration(key)
+                                    .map(used -> used.pin(newest.template().content(), 0))
+                                    .orElseGet(Pin.Held::new));
+        }
     }
 
     /** Stands in for deleted configuration, at a revision that only rises. */
@@ -239,7 +231,7 @@ public final class Staging {
     }
 
     private MemberVersions in(ClusterName member) {
-        return members.computeIfAbsent(member, _ -> new MemberVersions());
+        return members.computeIfAbsent(member, MemberVersions::new);
     }
 
     private static List<ClusterName> membersOf(StagedWorkload workload) {

@@ -1,21 +1,31 @@
 package dev.portolan.members.staging;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Sets;
+
 import dev.portolan.members.apply.ContentPins.Pin;
 import dev.portolan.members.apply.DesiredObject;
 import dev.portolan.members.apply.DesiredState;
+import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.rollout.RolloutSnapshot;
 import dev.portolan.model.workload.ObjectReferences;
 
+import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -23,9 +33,12 @@ import java.util.function.Function;
 /**
  * The objects that make up one version of a workload.
  *
- * @param configuration the ConfigMaps and Secrets that its pods name, if they exist
+ * @param configuration the ConfigMaps and Secrets that its pods name in any member, if they exist
  */
 public record VersionContent(Part workload, SortedMap<ResourceKey, Part> configuration) {
+    /** The references of each template, by identity. Every snapshot asks for them per member. */
+    private static final Cache<Document, Set<ResourceKey>> NAMED_BY_TEMPLATE =
+            CacheBuilder.newBuilder().weakKeys().build();
 
     /**
      * One object of a version.
@@ -64,20 +77,66 @@ public record VersionContent(Part workload, SortedMap<ResourceKey, Part> configu
         configuration = Collections.unmodifiableSortedMap(new TreeMap<>(configuration));
     }
 
-    /** Returns a workload and its configuration as users have written them. */
+    /**
+     * Returns a workload and its configuration as users have written them.
+     *
+     * @param dependencies those of its Placement, which include the objects that overrides name
+     * @param known the stored versions. If one has the same template and overrides, its
+     *     configuration is retained after the workload has left a member. A move therefore starts
+     *     no rollout
+     */
     public static VersionContent of(
             DesiredObject workload,
+            List<Placement.Dependency> dependencies,
+            Collection<StoredVersion> known,
             DesiredState state,
             Function<ResourceKey, Optional<StoredObject>> objects) {
+        Part own = part(workload.template(), workload.overrides());
+        // The Placement lists a new dependency a moment later than the template does.
+        Function<ResourceKey, Optional<Part>> newest =
+                key ->
+                        Optional.ofNullable(state.byKey().get(key))
+                                .map(desired -> part(desired.template(), desired.overrides()))
+                                .or(() ->
+                                        objects.apply(key)
+                                                .map(object -> part(object, Overrides.NONE)));
         SortedMap<ResourceKey, Part> configuration = new TreeMap<>();
-        for (ResourceKey key : stagedKeys(workload.template().content())) {
-            // The Placement lists a new dependency a moment later than the template does.
-            Optional.ofNullable(state.byKey().get(key))
-                    .map(desired -> part(desired.template(), desired.overrides()))
-                    .or(() -> objects.apply(key).map(object -> part(object, Overrides.NONE)))
+        for (ResourceKey key : stagedKeys(own.content())) {
+            newest.apply(key).ifPresent(part -> configuration.put(key, part));
+        }
+        for (ResourceKey key : keysOfSomeMembers(dependencies, workload.key().namespace())) {
+            newest.apply(key)
+                    .filter(part -> !isPullSecret(part))
                     .ifPresent(part -> configuration.put(key, part));
         }
-        return new VersionContent(part(workload.template(), workload.overrides()), configuration);
+        known.stream()
+                .sorted(Comparator.comparingInt(stored -> -stored.version().number()))
+                .map(StoredVersion::content)
+                .filter(version -> own.overrides().hasRules() && version.workload.isSame(own))
+                .forEach(version ->
+                        version.configuration.forEach((key, part) -> {
+                            if (!configuration.containsKey(key) && objects.apply(key).isPresent()) {
+                                configuration.put(key, part);
+                            }
+                        }));
+        return new VersionContent(own, configuration);
+    }
+
+    private static List<ResourceKey> keysOfSomeMembers(
+            List<Placement.Dependency> dependencies, Namespace namespace) {
+        return dependencies.stream()
+                .filter(dependency -> !dependency.clusters().isEmpty())
+                .map(dependency -> dependency.key(namespace))
+                .filter(key ->
+                        key.type().equals(ResourceType.CONFIG_MAPS)
+                                || key.type().equals(ResourceType.SECRETS))
+                .filter(key -> !RolloutSnapshot.isKey(key))
+                .toList();
+    }
+
+    /** Only the kubelet reads these, and their rotation must neither wait nor restart pods. */
+    private static boolean isPullSecret(Part part) {
+        return part.content().text("type").startsWith("kubernetes.io/docker");
     }
 
     private static List<ResourceKey> stagedKeys(Document workload) {
@@ -90,6 +149,15 @@ public record VersionContent(Part workload, SortedMap<ResourceKey, Part> configu
 
     private static Part part(StoredObject object, Overrides overrides) {
         return new Part(object.revision(), object.content(), overrides);
+    }
+
+    /** Returns the configuration that only overrides name, and that only some members may get. */
+    Set<ResourceKey> namedByOverrides() {
+        return Sets.difference(
+                configuration.keySet(),
+                NAMED_BY_TEMPLATE
+                        .asMap()
+                        .computeIfAbsent(workload.content(), ObjectReferences::configurationOf));
     }
 
     public Optional<Part> find(ResourceKey key) {
@@ -118,7 +186,10 @@ public record VersionContent(Part workload, SortedMap<ResourceKey, Part> configu
 
     /** Returns true if pods of the earlier version must restart to see this one's configuration. */
     boolean changesDataOf(VersionContent earlier) {
-        return ObjectReferences.configurationOf(workload.content()).stream()
+        return Sets.union(
+                        ObjectReferences.configurationOf(workload.content()),
+                        configuration.keySet())
+                .stream()
                 .anyMatch(key ->
                         earlier.find(key)
                                 .filter(old -> find(key).filter(old::hasDataOf).isEmpty())

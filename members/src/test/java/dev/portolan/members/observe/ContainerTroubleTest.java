@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,7 +44,7 @@ class ContainerTroubleTest {
                                 pod(owner, 1, 10, "ImagePullBackOff"),
                                 pod(owner, 2, 1, ""),
                                 terminating))
-                .isEqualTo(new ContainerTrouble(2, ""));
+                .isEqualTo(new ContainerTrouble(2, "", List.of()));
     }
 
     @ParameterizedTest

@@ -14,6 +14,7 @@ import dev.portolan.model.service.MemberService;
 import dev.portolan.model.workload.ServiceRef;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -72,6 +73,22 @@ public final class TestMemberViews {
         return ready(member)
                 .withObservation(
                         new MemberInventory.Quarantined(""), Set.of(), reports, copies, Map.of());
+    }
+
+    /** Returns the view with a pod that blocks the update of a workload. */
+    public static MemberView withBlockingPod(
+            MemberView view, ResourceKey workload, BlockingPod pod) {
+        WorkloadReport report =
+                view.workloads()
+                        .get(workload)
+                        .withPodFindings(
+                                Optional.empty(), 0, new ContainerTrouble(0, "", List.of(pod)));
+        return view.withObservation(
+                new MemberInventory.Quarantined(""),
+                Set.of(),
+                Map.of(workload, report),
+                view.managedObjects(),
+                Map.of());
     }
 
     /** Returns a Ready member whose informer cache for the key's type is synced and empty. */

@@ -16,6 +16,7 @@ import dev.portolan.model.rollout.WorkloadVersion;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Instant;
 import java.util.Optional;
@@ -131,6 +132,38 @@ class RolloutDeciderTest {
         assertThat(rollout.approve(2, "canary").toString()).contains("canary:Updating a=2");
         assertThat(rollout.status.waves().getFirst().approvedBy()).isEqualTo("ann");
         assertThat(rollout.edit().toString()).contains("canary:AwaitingApproval a=1");
+    }
+
+    @Test
+    void rolloutEndsIfReplicasOfTheStableVersionMustMoveToTheNewOne() {
+        var rollout = new RolloutScenario(TWO_WAVES, "a=canary", "b=rest", "c=rest").edit();
+
+        assertThat(rollout.failOver("c", "b"))
+                .hasToString("Progressing canary:Updating a=2 rest:Pending b=1");
+        assertThat(rollout.failOver("b", "a")).hasToString("RollingBack canary:Failed a=1");
+        assertThat(rollout.status.message()).contains("no member with version 1 had room");
+        assertThat(rollout.status.drained()).isEmpty();
+    }
+
+    @Test
+    void rolloutGoesOnIfReplicasMoveAmongMembersOfTheNewVersion() {
+        assertThat(pastCanary().failOver("b", "a").status.phase())
+                .isEqualTo(Rollout.Phase.Complete);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 60})
+    void waveThatLosesItsMembersStillNeedsItsApproval(int secondsBeforeTheLoss) {
+        var rollout =
+                new RolloutScenario(
+                        "{'waves': [{'name': 'canary', 'soak': '60s'}, {'name': 'two', 'approval':"
+                                + " true}]}",
+                        "a=canary",
+                        "b=two");
+        rollout.edit().see("a", HEALTHY).after(secondsBeforeTheLoss).remove("b").after(60);
+
+        assertThat(rollout).hasToString("Progressing canary:Passed a=2 two:AwaitingApproval");
+        assertThat(rollout.approve(2, "two").status.phase()).isEqualTo(Rollout.Phase.Complete);
     }
 
     @Test

@@ -58,6 +58,20 @@ class RolloutReconcilerTest {
     }
 
     @Test
+    void replicasThatMustFailOverToTheCanaryNeverGetItsVersion() {
+        federation.deployment("web", "app:2");
+        federation.settle();
+
+        federation.move("web", 4, 0);
+        federation.applyCopies();
+        assertThat(federation.images("web")).containsExactly("app:1", "none");
+
+        federation.settle();
+        assertThat(federation.images("web")).containsExactly("app:1", "none");
+        assertThat(federation.status("web").phase()).isEqualTo(Rollout.Phase.RolledBack);
+    }
+
+    @Test
     void sharedConfigurationReachesAMemberWithTheLastOfItsWorkloads() {
         deploy("api");
         federation.settings("green");

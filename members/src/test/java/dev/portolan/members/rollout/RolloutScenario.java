@@ -1,5 +1,7 @@
 package dev.portolan.members.rollout;
 
+import com.google.common.collect.Maps;
+
 import dev.portolan.members.rollout.MemberObservation.Verdict;
 import dev.portolan.members.rollout.RolloutInput.Edit;
 import dev.portolan.model.cluster.ClusterName;
@@ -29,6 +31,7 @@ final class RolloutScenario {
 
     private final RolloutRule rule;
     private final Map<ClusterName, Seen> members = new TreeMap<>();
+    private final Map<ClusterName, Integer> shares = new HashMap<>();
     private Instant watchedSince = START;
 
     Instant now = START;
@@ -60,6 +63,13 @@ final class RolloutScenario {
     RolloutScenario remove(String member) {
         members.remove(new ClusterName(member));
         return step();
+    }
+
+    /** Removes a member, and gives its replicas to another. */
+    RolloutScenario failOver(String from, String to) {
+        int moved = shares.getOrDefault(new ClusterName(from), 2);
+        shares.put(new ClusterName(to), shares.getOrDefault(new ClusterName(to), 2) + moved);
+        return remove(from);
     }
 
     RolloutScenario see(String member, Verdict verdict) {
@@ -129,6 +139,7 @@ final class RolloutScenario {
                                 requests,
                                 edit,
                                 observations,
+                                Maps.toMap(members.keySet(), name -> shares.getOrDefault(name, 2)),
                                 mayStartWave,
                                 watchedSince,
                                 now));

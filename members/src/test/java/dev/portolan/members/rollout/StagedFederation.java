@@ -3,12 +3,14 @@ package dev.portolan.members.rollout;
 import static dev.portolan.members.MemberTestManifests.FEDERATION;
 import static dev.portolan.members.MemberTestManifests.json;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.members.apply.DesiredObject;
 import dev.portolan.members.apply.ManifestCache;
 import dev.portolan.members.apply.PropagationControlsReader;
+import dev.portolan.members.observe.BlockingPod;
 import dev.portolan.members.observe.MemberView;
 import dev.portolan.members.observe.TestMemberViews;
 import dev.portolan.members.report.FederationSnapshot;
@@ -132,6 +134,19 @@ final class StagedFederation implements AutoCloseable {
                         .formatted(name, share, dependencies));
     }
 
+    /** Changes the shares of the members, and removes those with none. */
+    void move(String name, int toA, int toB) {
+        edit(
+                ResourceType.PLACEMENTS,
+                name + "-deployment",
+                root -> {
+                    ArrayNode clusters = root.withObject("/spec").putArray("clusters");
+                    clusters.addObject().put("cluster", "a").put("replicas", toA);
+                    clusters.addObject().put("cluster", "b").put("replicas", toB);
+                    clusters.removeIf(share -> share.path("replicas").asInt() == 0);
+                });
+    }
+
     void approve(String name) {
         int version = status(name).targetVersion();
         edit(
@@ -249,6 +264,17 @@ final class StagedFederation implements AutoCloseable {
 
     List<String> images(String name) {
         return inMembers(ResourceType.DEPLOYMENTS, name, "/spec/template/spec/containers/0/image");
+    }
+
+    /** Returns the deletions in the canary if a workload had this pod there. */
+    List<ForcedRollback.Deletion> deletions(ForcedRollback planner, String name, BlockingPod pod) {
+        ClusterName canary = MEMBERS.getFirst();
+        var key = new ResourceKey(ResourceType.DEPLOYMENTS, SHOP, name);
+        FederationSnapshot snapshot = snapshot();
+        return planner.plan(
+                snapshot,
+                snapshot.members().get(canary).cluster(),
+                TestMemberViews.withBlockingPod(views.get(canary), key, pod));
     }
 
     private FederationSnapshot snapshot() {

@@ -11,6 +11,7 @@ import dev.portolan.model.workload.Workload;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -25,6 +26,8 @@ import java.util.TreeMap;
  *     scheduler treats it as free
  * @param claims the clusters that hold the workload's PersistentVolumeClaims
  * @param permission the clusters that the policy's author may use
+ * @param updatedMembers the clusters to which a staged rollout has given a version that has not yet
+ *     passed all waves
  */
 public record PlacementRequest(
         Workload workload,
@@ -35,12 +38,14 @@ public record PlacementRequest(
         List<PluginResponse> pluginResponses,
         Map<ClusterName, ResourceVector> freedByPreemption,
         ClaimLocations claims,
-        PlacePermission permission) {
+        PlacePermission permission,
+        Set<ClusterName> updatedMembers) {
     public PlacementRequest {
         volumes = List.copyOf(volumes);
         quotas = List.copyOf(quotas);
         pluginResponses = List.copyOf(pluginResponses);
         freedByPreemption = Map.copyOf(freedByPreemption);
+        updatedMembers = Set.copyOf(updatedMembers);
     }
 
     /** Creates a request without plugins, preemption, known volume claims or RBAC restrictions. */
@@ -59,7 +64,8 @@ public record PlacementRequest(
                 List.of(),
                 Map.of(),
                 ClaimLocations.NONE,
-                PlacePermission.EVERYWHERE);
+                PlacePermission.EVERYWHERE,
+                Set.of());
     }
 
     /** Creates a request for a namespace without quotas. */
@@ -69,6 +75,20 @@ public record PlacementRequest(
             Optional<Placement> current,
             List<VolumeLocation> volumes) {
         this(workload, policy, current, volumes, List.of());
+    }
+
+    public PlacementRequest withUpdatedMembers(Set<ClusterName> members) {
+        return new PlacementRequest(
+                workload,
+                policy,
+                current,
+                volumes,
+                quotas,
+                pluginResponses,
+                freedByPreemption,
+                claims,
+                permission,
+                members);
     }
 
     /**

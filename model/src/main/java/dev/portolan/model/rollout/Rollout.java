@@ -1,5 +1,7 @@
 package dev.portolan.model.rollout;
 
+import com.google.common.math.IntMath;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Condition;
@@ -9,8 +11,12 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -83,6 +89,7 @@ public record Rollout(Namespace namespace, String name, Spec spec, Status status
      * @param targetVersion the newest version
      * @param versions the versions that are still in use
      * @param drained the members of a failed wave that get no clients until they are healthy
+     * @param replicas the placed replicas when the status was written; present while it progresses
      */
     public record Status(
             Phase phase,
@@ -93,6 +100,7 @@ public record Rollout(Namespace namespace, String name, Spec spec, Status status
             List<WaveStatus> waves,
             List<WorkloadVersion> versions,
             List<ClusterName> drained,
+            Optional<VersionSplit> replicas,
             List<Condition> conditions) {
         public Status {
             phase = phase == null ? Phase.Progressing : phase;
@@ -101,6 +109,7 @@ public record Rollout(Namespace namespace, String name, Spec spec, Status status
             waves = Json.listOrEmpty(waves);
             versions = Json.listOrEmpty(versions);
             drained = Json.listOrEmpty(drained);
+            replicas = replicas == null ? Optional.empty() : replicas;
             conditions = Json.listOrEmpty(conditions);
         }
 
@@ -121,7 +130,48 @@ public record Rollout(Namespace namespace, String name, Spec spec, Status status
                             .map(known -> known.number() == changed.number() ? changed : known)
                             .toList(),
                     drained,
+                    replicas,
                     conditions);
+        }
+
+        /** Returns the status with the replicas that members have now, if it progresses. */
+        public Status withShares(Map<ClusterName, Integer> shares) {
+            return new Status(
+                    phase,
+                    currentWave,
+                    message,
+                    stableVersion,
+                    targetVersion,
+                    waves,
+                    versions,
+                    drained,
+                    phase == Phase.Progressing ? Optional.of(split(shares)) : Optional.empty(),
+                    conditions);
+        }
+
+        /** Returns the members that have a newer version than the stable one, if there is one. */
+        public Set<ClusterName> updatedMembers() {
+            return members()
+                    .filter(member ->
+                            stableVersion != NO_VERSION && member.version() != stableVersion)
+                    .map(MemberProgress::cluster)
+                    .collect(Collectors.toUnmodifiableSet());
+        }
+
+        /**
+         * Returns true if these shares would give a newer version to replicas that had the stable
+         * one, outside any wave. All members then return to the stable version.
+         */
+        public boolean isBypassedBy(Map<ClusterName, Integer> shares) {
+            return replicas.filter(earlier -> split(shares).isShiftedFrom(earlier)).isPresent();
+        }
+
+        private VersionSplit split(Map<ClusterName, Integer> shares) {
+            Set<ClusterName> updated = updatedMembers();
+            Map<Boolean, Integer> sums = new HashMap<>();
+            shares.forEach((member, share) ->
+                    sums.merge(updated.contains(member), share, IntMath::saturatedAdd));
+            return new VersionSplit(sums.getOrDefault(false, 0), sums.getOrDefault(true, 0));
         }
 
         public Optional<WaveStatus> wave(String name) {
@@ -153,5 +203,10 @@ public record Rollout(Namespace namespace, String name, Spec spec, Status status
     /** Returns the key of the Rollout that belongs to a Placement. */
     public static ResourceKey key(ResourceKey placement) {
         return new ResourceKey(ResourceType.ROLLOUTS, placement.namespace(), placement.name());
+    }
+
+    /** Returns the key of the Placement that a Rollout belongs to. */
+    public static ResourceKey placementKey(ResourceKey rollout) {
+        return new ResourceKey(ResourceType.PLACEMENTS, rollout.namespace(), rollout.name());
     }
 }

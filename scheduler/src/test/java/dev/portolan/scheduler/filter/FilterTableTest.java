@@ -9,6 +9,7 @@ import static dev.portolan.model.fixture.WorkloadFixture.aStatefulSet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.WorkloadFixture;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Table-driven tests of each filter's result and message for one cluster. */
@@ -60,6 +62,14 @@ final class FilterTableTest {
                         web().requestWith(aPolicy("p")),
                         FilterResult.KEEP_ONLY,
                         "propagation to fra is suspended"),
+                row(
+                        new RolloutFilter(),
+                        aCluster("fra"),
+                        web().requestWith(aPolicy("p"))
+                                .withUpdatedMembers(
+                                        Set.of(new ClusterName("fra"), new ClusterName("gone"))),
+                        FilterResult.KEEP_ONLY,
+                        "fra runs a version that has not passed all waves"),
                 row(
                         new ReadinessFilter(),
                         aCluster("fra").notReadySince(TRANSITION_TIME),

@@ -42,6 +42,7 @@ public final class SchedulingLoopHarness {
                     Map.entry("StatefulSet", ResourceType.STATEFUL_SETS),
                     Map.entry("PriorityClass", ResourceType.PRIORITY_CLASSES),
                     Map.entry("PodDisruptionBudget", ResourceType.DISRUPTION_BUDGETS),
+                    Map.entry("Rollout", ResourceType.ROLLOUTS),
                     Map.entry("Job", ResourceType.JOBS),
                     Map.entry("DaemonSet", ResourceType.DAEMON_SETS),
                     Map.entry("Service", ResourceType.SERVICES),

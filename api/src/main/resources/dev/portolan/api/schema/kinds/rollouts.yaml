@@ -54,6 +54,12 @@ spec:
                 message: {type: string, description: The state in one sentence.}
                 stableVersion: {type: integer, format: int32, description: "The last good version, which every member gets unless a wave lists it with another. 0 if there is none."}
                 targetVersion: {type: integer, format: int32, description: The newest version.}
+                replicas:
+                  type: object
+                  description: The placed replicas while the rollout progresses. If some move from the stable version to a newer one, it is rolled back.
+                  properties:
+                    stable: {type: integer, format: int32, description: The replicas in members that have the stable version.}
+                    updated: {type: integer, format: int32, description: The replicas in members that have a newer version.}
                 waves:
                   type: array
                   description: The waves in their order. The wave rest has the members that no other wave selects.

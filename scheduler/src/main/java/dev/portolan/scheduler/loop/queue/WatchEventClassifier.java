@@ -40,6 +40,8 @@ public final class WatchEventClassifier {
         PLACEMENT,
         /** The workload of the changed ProtectedApplication. */
         APPLICATION,
+        /** The workload of the changed Rollout. */
+        ROLLOUT,
         /** The placements that are short of capacity. */
         UNPLACED,
         /** All placements whose policy reschedules when a cluster joins or becomes ready again. */
@@ -108,6 +110,9 @@ public final class WatchEventClassifier {
                     ? Scope.APPLICATION
                     : Scope.NOTHING;
         }
+        if (type.equals(ResourceType.ROLLOUTS)) {
+            return endsRollout(event) ? Scope.ROLLOUT : Scope.NOTHING;
+        }
         if (type.equals(ResourceType.SERVICES) || type.equals(ResourceType.VOLUME_CLAIMS)) {
             return differs(event, "spec") || differs(event, "metadata", "labels")
                     ? Scope.DEPENDENTS
@@ -122,6 +127,16 @@ public final class WatchEventClassifier {
         return PlaceableObjects.canBePlaced(event.object().key()) && differsAsTemplate(event)
                 ? Scope.OBJECT
                 : Scope.NOTHING;
+    }
+
+    /** Returns true if members that were closed to moving replicas may be open again. */
+    private static boolean endsRollout(WatchEvent event) {
+        return event.type() == WatchEvent.Type.DELETED
+                || (event.previous()
+                                .filter(before -> before.content().has("status", "replicas"))
+                                .isPresent()
+                        && (differs(event, "status", "phase")
+                                || differs(event, "status", "targetVersion")));
     }
 
     /** Returns true if a default ServiceAccount starts or stops following the pods. */

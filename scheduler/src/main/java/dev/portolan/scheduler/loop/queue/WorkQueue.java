@@ -7,6 +7,7 @@ import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.model.rollout.Rollout;
 import dev.portolan.model.workload.WorkloadRef;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
 import dev.portolan.scheduler.loop.cache.InFlightPlacements;
@@ -106,6 +107,7 @@ public final class WorkQueue {
             }
             case APPLICATION ->
                     placementProtectedBy(key).ifPresentOrElse(queue::add, this::addEverything);
+            case ROLLOUT -> queue.add(Rollout.placementKey(key));
             case UNPLACED -> capacityFreed = true;
             case CLUSTER_JOINED ->
                     addEverythingExcept(policy -> !policy.decideAgain().whenClusterJoins());

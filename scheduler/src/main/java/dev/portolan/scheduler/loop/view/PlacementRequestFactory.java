@@ -10,6 +10,7 @@ import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.policy.VolumeAffinity;
 import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.rollout.Rollout;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.model.workload.WorkloadRef;
@@ -22,6 +23,7 @@ import dev.portolan.scheduler.loop.volume.VolumeClaimLocator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Builds the scheduling algorithm's request for one workload from the loop's caches, and adjusts
@@ -61,7 +63,14 @@ record PlacementRequestFactory(
                         : pluginResponses.get(Placement.key(workload.ref())),
                 freedCapacity,
                 locations,
-                permission);
+                permission,
+                updatedMembers(workload));
+    }
+
+    private Set<ClusterName> updatedMembers(Workload workload) {
+        return cache.get(Rollout.key(Placement.key(workload.ref())))
+                .map(rollout -> Rollout.read(rollout.content()).status().updatedMembers())
+                .orElse(Set.of());
     }
 
     /**
