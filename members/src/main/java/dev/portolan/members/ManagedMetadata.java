@@ -37,8 +37,11 @@ public final class ManagedMetadata {
     /** Annotation: the replicas that Portolan assigned, whatever an autoscaler has set since. */
     public static final String SHARE = "portolan.dev/share";
 
-    /** Annotation: the names of the override rules that changed the object, if any did. */
+    /** Annotation: the names of the override rules that select the object, if any do. */
     public static final String OVERRIDES = "portolan.dev/overrides";
+
+    /** Annotation of a staged pod template. Its change restarts the pods on new configuration. */
+    public static final String CONFIGURATION_VERSION = "portolan.dev/configuration-version";
 
     /** Annotation: the Raft term of the leader that applied the object. */
     public static final String TERM = "portolan.dev/term";
@@ -150,7 +153,7 @@ public final class ManagedMetadata {
     /** Adds the removal of all this metadata to a JSON merge patch, which releases the object. */
     public static void putRemoval(ObjectNode patch) {
         patch.withObject("/metadata/labels").putNull(FEDERATION);
-        List.of(CONTENT_DIGEST, REVISION, SHARE, TERM, KEEP_FOR)
+        List.of(CONTENT_DIGEST, REVISION, SHARE, TERM, KEEP_FOR, OVERRIDES)
                 .forEach(patch.withObject("/metadata/annotations")::putNull);
     }
 

@@ -72,6 +72,7 @@ class OverridesIT {
                           clusterAffinity: {exclude: [gamma]}
                         """;
         applyAsPredicted(changed);
+        aRefusedCopyNamesItsRules(changed);
         aBadOverrideChangesNothing(changed);
     }
 
@@ -95,6 +96,27 @@ class OverridesIT {
                 assertThat(namespace.member("beta").exec("deployment/web", "echo $VERBOSE"))
                         .contains("yes"));
         assertThat(diff(manifests).out()).isEqualToIgnoringNewLines("No member would change.");
+    }
+
+    private void aRefusedCopyNamesItsRules(String manifests) {
+        control.run(
+                "patch",
+                "placementpolicy/web",
+                "--type=json",
+                "-p",
+                """
+                [{"op": "add", "path": "/spec/overrides/-", "value": {
+                  "name": "selector", "clusters": {"clusterNames": ["beta"]}, "jsonPatch": [
+                   {"op": "add", "path": "/spec/selector/matchLabels/z", "value": "z"},
+                   {"op": "add", "path": "/spec/template/metadata/labels/z", "value": "z"}]}}]
+                """);
+        eventually(() ->
+                assertThat(
+                                control.field(
+                                        "placement/web-deployment",
+                                        "{.status.conditions[?(@.type=='Applied')].message}"))
+                        .contains("beta", "with the overrides", "selector)"));
+        control.apply(manifests);
     }
 
     private void aBadOverrideChangesNothing(String manifests) throws IOException {

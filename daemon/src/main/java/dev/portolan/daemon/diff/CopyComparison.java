@@ -9,6 +9,7 @@ import dev.portolan.members.apply.KeepMark;
 import dev.portolan.members.apply.ManifestCache;
 import dev.portolan.members.apply.OverrideFailure;
 import dev.portolan.members.report.FederationSnapshot;
+import dev.portolan.members.staging.VersionContent;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.WhatIf;
@@ -19,6 +20,8 @@ import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -78,8 +81,19 @@ final class CopyComparison {
             return desired == null ? Set.of() : desired.shares().keySet();
         }
 
+        /** Returns the copy of the newest template. */
         Optional<Document> render(ResourceKey key, ClusterName name) {
-            DesiredObject desired = objects.get(key);
+            return render(objects.get(key), name);
+        }
+
+        /** Returns the copy in the version that a staged rollout has given the member. */
+        Optional<Document> renderStaged(ResourceKey key, ClusterName name) {
+            return render(
+                    snapshot.desired(key).map(desired -> desired.in(name)).orElse(objects.get(key)),
+                    name);
+        }
+
+        private Optional<Document> render(@Nullable DesiredObject desired, ClusterName name) {
             FederationSnapshot.Member member = snapshot.members().get(name);
             Integer share = desired == null ? null : desired.shares().get(name);
             return desired == null || member == null || share == null
@@ -228,11 +242,20 @@ final class CopyComparison {
 
     private Optional<Document> previousCopy(ResourceKey key, ClusterName member, String object) {
         try {
-            return before.render(key, member);
+            return isEdited(key) ? before.renderStaged(key, member) : before.render(key, member);
         } catch (OverrideFailure e) {
             notes.add(object + " is shown as new, because at present " + e.getMessage());
             return Optional.empty();
         }
+    }
+
+    /** A change of scale or placement starts no rollout, so the members keep their versions. */
+    private boolean isEdited(ResourceKey key) {
+        DesiredObject old = before.objects().get(key);
+        DesiredObject next = after.objects().get(key);
+        return old != null
+                && next != null
+                && !VersionContent.Part.of(old).isSame(VersionContent.Part.of(next));
     }
 
     private List<ClusterName> newGroup(Pair pair) {

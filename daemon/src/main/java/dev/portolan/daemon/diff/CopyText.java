@@ -24,6 +24,12 @@ final class CopyText {
                                     ManagedMetadata.REVISION,
                                     ManagedMetadata.CONTENT_DIGEST,
                                     ManagedMetadata.SHARE));
+            if (root.at("/spec/template/metadata") instanceof ObjectNode pod
+                    && pod.get("annotations") instanceof ObjectNode annotations
+                    && annotations.remove(ManagedMetadata.CONFIGURATION_VERSION) != null
+                    && annotations.isEmpty()) {
+                pod.remove("annotations");
+            }
             metadata.removeIf(value -> value.isObject() && value.isEmpty());
         });
     }

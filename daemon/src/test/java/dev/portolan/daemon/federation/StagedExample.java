@@ -93,10 +93,11 @@ record StagedExample(TestFederation federation, IsolatedKubectl kubectl, Namespa
         return execute(exitCode, command);
     }
 
-    /** Returns the output of {@code portolan diff} for manifests that change something. */
-    String diff(Path directory, String manifests) throws IOException {
+    /** Returns the output of {@code portolan diff} for manifests. */
+    String diff(int exitCode, Path directory, String manifests) throws IOException {
         Path file = Files.writeString(directory.resolve("changed.yaml"), manifests);
-        return execute(1, "diff", "-f", file.toString(), "--kubeconfig=" + federation.kubeconfig());
+        return execute(
+                exitCode, "diff", "-f", file.toString(), "--kubeconfig=" + federation.kubeconfig());
     }
 
     private static String execute(int exitCode, String... command) {

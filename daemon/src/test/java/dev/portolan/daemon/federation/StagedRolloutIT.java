@@ -68,7 +68,7 @@ class StagedRolloutIT {
     }
 
     @Test
-    void brokenImageStopsAtTheCanaryAndIsRolledBack() throws Exception {
+    void brokenImageStopsAtTheCanaryAndIsRolledBack(@TempDir Path directory) throws Exception {
         StagedExample web = deployed("broken");
         List<List<String>> pods = web.pods();
 
@@ -89,6 +89,11 @@ class StagedRolloutIT {
                 .endsWith("1", "1");
         eventually(() ->
                 assertThat(federation.warnings(web.namespace(), "web", "WaveFailed")).hasSize(1));
+
+        assertThat(web.diff(0, directory, web.manifests())).contains("No member would change");
+        assertThat(web.diff(1, directory, web.manifests().replace(GOOD_IMAGE, "busybox:2")))
+                .contains("image: " + GOOD_IMAGE, "image: busybox:2")
+                .doesNotContain("missing");
 
         web.portolan(0, "retry");
         web.awaitStatus("RolledBack: wave canary of version 3");
@@ -222,7 +227,7 @@ class StagedRolloutIT {
     void diffShowsTheResultOfTheLastWave(@TempDir Path directory) throws Exception {
         StagedExample web = deployed("diff");
 
-        assertThat(web.diff(directory, web.manifests().replace(GOOD_IMAGE, "busybox:2")))
+        assertThat(web.diff(1, directory, web.manifests().replace(GOOD_IMAGE, "busybox:2")))
                 .contains("image: busybox:2", "rolls changes out in waves");
     }
 

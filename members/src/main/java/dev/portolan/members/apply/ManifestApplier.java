@@ -242,8 +242,12 @@ public final class ManifestApplier implements AutoCloseable {
                         return new ApplyStateMachine.Applied(apply, live);
                     });
         } catch (RuntimeException e) {
+            String rules = apply.body().text("metadata", "annotations", ManagedMetadata.OVERRIDES);
             return new ApplyStateMachine.Failed(
-                    apply.key(), contentDigest, String.valueOf(e.getMessage()));
+                    apply.key(),
+                    contentDigest,
+                    e.getMessage()
+                            + (rules.isEmpty() ? "" : " (with the overrides " + rules + ")"));
         }
     }
 

@@ -177,7 +177,15 @@ final class CopyInspector {
                     }
                 }
             } catch (OverrideFailure e) {
-                return new Finding(Verdict.BROKEN, String.valueOf(e.getMessage()));
+                // If the stable version fails too, the member has changed, and no rollback would
+                // help.
+                boolean isCausedByMember =
+                        workload.stable()
+                                .filter(good -> good.content().failsFor(member))
+                                .isPresent();
+                return new Finding(
+                        isCausedByMember ? Verdict.BLOCKED : Verdict.BROKEN,
+                        String.valueOf(e.getMessage()));
             }
             return judgePods(gates);
         }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.apply.TemplateSanitizer;
 import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.resource.Document;
@@ -20,8 +21,6 @@ import java.util.stream.Stream;
  * the replica count, {@code spec.paused}, and the annotations that control Portolan. Thread-safe.
  */
 final class StagedFields {
-    /** The annotation of a pod template whose change restarts the pods on new configuration. */
-    static final String CONFIGURATION_VERSION = "portolan.dev/configuration-version";
 
     private static final List<String> UNSTAGED_SPEC = List.of("replicas", "paused");
     private static final String UNSTAGED_ANNOTATIONS = "portolan.dev/";
@@ -112,7 +111,7 @@ final class StagedFields {
     private static void markConfiguration(ObjectNode root, int version) {
         if (version > 0) {
             root.withObject("/spec/template/metadata/annotations")
-                    .put(CONFIGURATION_VERSION, Integer.toString(version));
+                    .put(ManagedMetadata.CONFIGURATION_VERSION, Integer.toString(version));
         }
     }
 }

@@ -7,7 +7,9 @@ import com.google.common.collect.Sets;
 import dev.portolan.members.apply.ContentPins.Pin;
 import dev.portolan.members.apply.DesiredObject;
 import dev.portolan.members.apply.DesiredState;
+import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.policy.OverrideResult;
 import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.resource.Document;
@@ -29,6 +31,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The objects that make up one version of a workload.
@@ -46,6 +49,11 @@ public record VersionContent(Part workload, SortedMap<ResourceKey, Part> configu
      * @param revision the store revision at which the object had this content
      */
     public record Part(Revision revision, Document content, Overrides overrides) {
+        /** Returns the newest template of an object, with its overrides. */
+        public static Part of(DesiredObject desired) {
+            return part(desired.template(), desired.overrides());
+        }
+
         public boolean isSame(Part other) {
             return hasContentOf(other) && hasOverridesOf(other);
         }
@@ -91,12 +99,12 @@ public record VersionContent(Part workload, SortedMap<ResourceKey, Part> configu
             Collection<StoredVersion> known,
             DesiredState state,
             Function<ResourceKey, Optional<StoredObject>> objects) {
-        Part own = part(workload.template(), workload.overrides());
+        Part own = Part.of(workload);
         // The Placement lists a new dependency a moment later than the template does.
         Function<ResourceKey, Optional<Part>> newest =
                 key ->
                         Optional.ofNullable(state.byKey().get(key))
-                                .map(desired -> part(desired.template(), desired.overrides()))
+                                .map(Part::of)
                                 .or(() ->
                                         objects.apply(key)
                                                 .map(object -> part(object, Overrides.NONE)));
@@ -168,6 +176,14 @@ public record VersionContent(Part workload, SortedMap<ResourceKey, Part> configu
     public boolean hasKnownOverrides() {
         return !workload.overrides().unknown()
                 && configuration.values().stream().noneMatch(part -> part.overrides().unknown());
+    }
+
+    /** Returns true if an override of one of the objects fails for the member. */
+    public boolean failsFor(MemberCluster member) {
+        return Stream.concat(Stream.of(workload), configuration.values().stream())
+                .anyMatch(part ->
+                        part.overrides().apply(part.content(), member)
+                                instanceof OverrideResult.Failed);
     }
 
     public boolean isSame(VersionContent other) {

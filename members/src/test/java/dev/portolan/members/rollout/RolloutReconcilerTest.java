@@ -72,6 +72,27 @@ class RolloutReconcilerTest {
     }
 
     @Test
+    void anOverrideThatFailsForEveryVersionHoldsTheWaveAndDrainsNobody() {
+        String member =
+                "{'metadata': {'name': '%s', 'labels': {%s}}, 'spec': {'endpoint': 'https://a'}}";
+        federation.put(ResourceType.MEMBER_CLUSTERS, member.formatted("a", "'zone': 'z'"));
+        federation.policy(
+                "0s",
+                "{'name': 'zone', 'clusters': {'clusterNames': ['a']}, 'env': [{'name': 'Z',"
+                        + " 'valueExpression': 'member.labels.zone'}]}");
+        federation.settle();
+        federation.approve("web");
+
+        federation.put(ResourceType.MEMBER_CLUSTERS, member.formatted("a", ""));
+        federation.deployment("web", "app:2");
+        List.of(1, 1, 1, 600).forEach(federation::passAfter);
+
+        assertThat(federation.status("web").message())
+                .contains("waits for a: override \"zone\" fails");
+        assertThat(federation.status("web").drained()).isEmpty();
+    }
+
+    @Test
     void sharedConfigurationReachesAMemberWithTheLastOfItsWorkloads() {
         deploy("api");
         federation.settings("green");
