@@ -139,6 +139,12 @@ class OverridesIT {
         });
         assertThat(beta.field("deployment/web", "{.metadata.generation}")).isEqualTo(generation);
         assertThat(beta.exec("deployment/web", "echo $MEMBER")).contains("beta");
+
+        String pods = beta.field("deployment/web", "{.spec.template}");
+        control.run("scale", "deployment/web", "--replicas=0");
+        eventually(
+                () -> assertThat(beta.field("deployment/web", "{.spec.replicas}")).isEqualTo("0"));
+        assertThat(beta.field("deployment/web", "{.spec.template}")).isEqualTo(pods);
     }
 
     private CommandResult diff(String manifests) throws IOException {
