@@ -160,25 +160,30 @@ class GrpcPluginIT {
         int upstreamPort = startServer(UPSTREAM_COREFILE.formatted("127.0.0.1", ""));
         int port = startForwarder("grpc . 127.0.0.1:" + upstreamPort);
         awaitUpstreamAnswer(port);
-        Path queryFile = Files.writeString(directory.resolve("questions"), "www.example.org A\n");
+        // In a cold, busy JVM, 400 queries at once take longer than the plugin's timeout of 2 s.
+        var _ = dnsperf(port, 40, 3_000);
 
-        assertThat(
-                        DnsTools.run(
-                                "dnsperf",
-                                "-s",
-                                "127.0.0.1",
-                                "-p",
-                                Integer.toString(port),
-                                "-d",
-                                queryFile.toString(),
-                                "-c",
-                                "8",
-                                "-q",
-                                "400",
-                                "-n",
-                                "10000"))
+        assertThat(dnsperf(port, 400, 10_000))
                 .containsPattern("Queries completed:\\s+10000 \\(100.00%\\)")
                 .contains("NOERROR 10000");
+    }
+
+    private String dnsperf(int port, int outstanding, int queries) throws Exception {
+        Path queryFile = Files.writeString(directory.resolve("questions"), "www.example.org A\n");
+        return DnsTools.run(
+                "dnsperf",
+                "-s",
+                "127.0.0.1",
+                "-p",
+                Integer.toString(port),
+                "-d",
+                queryFile.toString(),
+                "-c",
+                "8",
+                "-q",
+                Integer.toString(outstanding),
+                "-n",
+                Integer.toString(queries));
     }
 
     /**
