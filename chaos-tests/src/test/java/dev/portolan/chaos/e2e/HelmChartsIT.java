@@ -83,7 +83,7 @@ class HelmChartsIT {
     }
 
     @Test
-    @Timeout(900) // takes over seven minutes on an idle machine with two cores
+    @Timeout(900) // takes nine minutes on an idle machine with two cores
     void onEtcd() throws IOException {
         try (var etcd = new LabEtcd(lab, directory.resolve("etcd"));
                 var release =
