@@ -200,7 +200,7 @@ final class HostileTenant implements AutoCloseable {
     }
 
     private void unreadWatches() throws IOException, InterruptedException, TimeoutException {
-        var large = TenantObject.configMap(ATTACKER, "large", "x".repeat(1_200_000));
+        var large = TenantObject.configMap(ATTACKER, "large", MEGABYTE);
         connections.openWatches(federation.apiPort(round), large.collection());
         client.create(large).expect(201);
         client.delete(large.path()).expect(200);
