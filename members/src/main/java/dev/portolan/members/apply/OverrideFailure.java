@@ -1,9 +1,9 @@
 package dev.portolan.members.apply;
 
+import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.OverrideResult;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.ResourceType;
 
 import java.util.Map;
 import java.util.Optional;
@@ -16,8 +16,6 @@ public final class OverrideFailure extends RuntimeException {
     public static final String REASON = "OverrideFailed";
 
     private static final long serialVersionUID = 1L;
-    private static final Set<ResourceType> CONFIGURATION_TYPES =
-            Set.of(ResourceType.CONFIG_MAPS, ResourceType.SECRETS, ResourceType.SERVICE_ACCOUNTS);
 
     OverrideFailure(OverrideResult.Failed failed) {
         super(failed.message(), null, false, false);
@@ -40,7 +38,7 @@ public final class OverrideFailure extends RuntimeException {
     static Optional<String> reasonToKeep(
             ResourceKey orphan, Set<Namespace> failing, ApplyContext context) {
         return failing.contains(orphan.namespace())
-                        && CONFIGURATION_TYPES.contains(orphan.type())
+                        && Placement.CONFIGURATION_TYPES.contains(orphan.type())
                         && context.desiredState().templateExists().test(orphan)
                 ? Optional.of("is kept while an override in its namespace fails")
                 : Optional.empty();

@@ -8,7 +8,6 @@ import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.rollout.MemberProgress;
 import dev.portolan.model.rollout.Rollout;
 import dev.portolan.model.rollout.WorkloadVersion;
@@ -17,7 +16,6 @@ import dev.portolan.model.workload.ObjectReferences;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -26,8 +24,6 @@ import java.util.stream.Stream;
  * member, neither has the objects that an older override names there. No I/O; not thread-safe.
  */
 record OlderDependencies(CopyInspector inspector) {
-    private static final Set<ResourceType> TYPES =
-            Set.of(ResourceType.CONFIG_MAPS, ResourceType.SECRETS, ResourceType.SERVICE_ACCOUNTS);
 
     Rollout.Status complete(
             StagedWorkload workload, Rollout.Status status, FederationSnapshot snapshot) {
@@ -68,7 +64,7 @@ record OlderDependencies(CopyInspector inspector) {
                 .flatMap(member -> inspector.render(pinned, member.cluster()))
                 .stream()
                 .flatMap(OlderDependencies::references)
-                .filter(key -> TYPES.contains(key.type()));
+                .filter(key -> Placement.CONFIGURATION_TYPES.contains(key.type()));
     }
 
     private static Stream<ResourceKey> references(Document copy) {
@@ -84,8 +80,6 @@ record OlderDependencies(CopyInspector inspector) {
             List<Placement.Dependency> dependencies, ResourceKey key, ClusterName member) {
         return dependencies.stream()
                 .anyMatch(dependency ->
-                        dependency.key(key.namespace()).equals(key)
-                                && (dependency.clusters().isEmpty()
-                                        || dependency.clusters().contains(member)));
+                        dependency.key(key.namespace()).equals(key) && dependency.goesTo(member));
     }
 }

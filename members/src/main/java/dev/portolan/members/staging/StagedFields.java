@@ -21,7 +21,6 @@ import java.util.stream.Stream;
  * the replica count, {@code spec.paused}, and the annotations that control Portolan. Thread-safe.
  */
 final class StagedFields {
-
     private static final List<String> UNSTAGED_SPEC = List.of("replicas", "paused");
     private static final String UNSTAGED_ANNOTATIONS = "portolan.dev/";
 

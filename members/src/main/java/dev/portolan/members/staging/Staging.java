@@ -184,11 +184,7 @@ public final class Staging {
             Map<ResourceKey, DesiredObject> byKey) {
         ResourceKey key = dependency.key(workload.placement().namespace());
         List<ClusterName> targets =
-                membersOf(workload).stream()
-                        .filter(member ->
-                                dependency.clusters().isEmpty()
-                                        || dependency.clusters().contains(member))
-                        .toList();
+                membersOf(workload).stream().filter(dependency::goesTo).toList();
         Optional.ofNullable(byKey.get(key))
                 .or(() -> objects.apply(key).map(Staging::unplaced))
                 .filter(_ -> !RolloutSnapshot.isKey(key))

@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -35,6 +36,10 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
 
     /** Condition type, also of a MemberCluster: writes to the copies are held back. */
     public static final String SUSPENDED = "Suspended";
+
+    /** The types of the dependencies that configure pods. */
+    public static final Set<ResourceType> CONFIGURATION_TYPES =
+            Set.of(ResourceType.CONFIG_MAPS, ResourceType.SECRETS, ResourceType.SERVICE_ACCOUNTS);
 
     /** Condition type under {@code drift.mode: Report}: a copy was changed in its member. */
     public static final String DRIFTED = "Drifted";
@@ -118,6 +123,11 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
 
         public Dependency(String group, String plural, String name) {
             this(group, plural, name, List.of());
+        }
+
+        /** Returns true if the object follows the workload to the member. */
+        public boolean goesTo(ClusterName member) {
+            return clusters.isEmpty() || clusters.contains(member);
         }
 
         public ResourceKey key(Namespace namespace) {
@@ -360,14 +370,10 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
 
     /** Returns the ConfigMaps, Secrets and ServiceAccounts among the workload's dependencies. */
     public List<ResourceKey> configuration() {
-        var types =
-                List.of(
-                        ResourceType.CONFIG_MAPS,
-                        ResourceType.SECRETS,
-                        ResourceType.SERVICE_ACCOUNTS);
+
         return spec.dependencies().stream()
                 .map(dependency -> dependency.key(namespace))
-                .filter(key -> types.contains(key.type()))
+                .filter(key -> CONFIGURATION_TYPES.contains(key.type()))
                 .toList();
     }
 }
