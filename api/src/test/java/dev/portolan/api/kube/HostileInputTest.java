@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Requests that used to exhaust a node, fail with 500, or store what Go clients cannot decode. */
+/** Requests that could exhaust a node, fail with 500, or store what Go clients cannot decode. */
 class HostileInputTest {
     private static final String CORE = "/api/v1/namespaces/default/";
     private static final String CONFIG_MAPS = CORE + "configmaps";

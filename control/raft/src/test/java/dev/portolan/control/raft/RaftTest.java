@@ -162,9 +162,7 @@ class RaftTest {
                 () -> removed.exclusionReason().equals(Optional.of(Reason.REMOVED)));
     }
 
-    /**
-     * Regression test: a peer with a stale membership used to exclude a re-added node repeatedly.
-     */
+    /** A peer with a stale membership must not exclude a re-added node repeatedly. */
     @Test
     void restartedRemovedNodeWaitsForLeaderInsteadOfCampaigning() {
         cluster = SimulatedRaftCluster.of(2);
