@@ -54,6 +54,12 @@ class RepositoryTest {
 
     private static final Pattern TEST_NAME = Pattern.compile("`(\\w+(?:Test|IT))\\.(\\w+)`");
 
+    /** An issue number outside a link's text. A link to another project's issue is allowed. */
+    private static final Pattern ISSUE_NUMBER =
+            Pattern.compile("(?i)\\bissues? #?\\d++(?![^\\[]*]\\(https://)");
+
+    private static final int MAX_README_LINES = 100;
+
     @Test
     void containsNoBuildMachinePaths() throws Exception {
         assertThat(violatingLines(line -> BUILD_MACHINE_PATH.matcher(line).find())).isEmpty();
@@ -63,6 +69,17 @@ class RepositoryTest {
     void containsNoPackageRegistryHosts() throws Exception {
         assertThat(violatingLines(line -> REGISTRY_HOSTS.stream().anyMatch(line::contains)))
                 .isEmpty();
+    }
+
+    @Test
+    void containsNoIssueNumbers() throws Exception {
+        assertThat(violatingLines(ISSUE_NUMBER.asPredicate()::test)).isEmpty();
+    }
+
+    @Test
+    void theReadmeIsShort() throws IOException {
+        assertThat(Files.readAllLines(ROOT.resolve("README.md")))
+                .hasSizeLessThanOrEqualTo(MAX_README_LINES);
     }
 
     @Test
