@@ -22,7 +22,7 @@
 
   <!-- Each module depends only on modules listed before it. -->
   <!-- .mvn/maven.config builds three at a time. It disables resumable downloads, whose partial files
-       Maven 3.8 shares between threads. -->
+       Maven 3.8 shares between threads. .mvn/jvm.config limits Maven's output to warnings and errors. -->
   <modules>
     <module>model</module>
     <module>discovery</module>
@@ -42,6 +42,7 @@
     <module>chaos-tests</module>
     <module>benchmarks</module>
     <module>deploy</module>
+    <module>.mvn/summary</module>
   </modules>
 
   <properties>
@@ -54,14 +55,8 @@
          builds of one working tree side by side. -->
     <portolan.target>target</portolan.target>
 
-    <!-- Kryo 4 (used by Atomix) reads AtomicBoolean's fields and uses Unsafe; Netty and zstd-jni load
-         native code. The launcher and the daemon's manifest set the same flags. -->
-    <portolan.jvm.flags>--add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</portolan.jvm.flags>
     <!-- The level of Portolan's own log lines in tests: -Dportolan.test.log=DEBUG -->
     <portolan.test.log>INFO</portolan.test.log>
-    <!-- As in the daemon: see Portolan.reserveCarrierThreads. -->
-    <portolan.test.carriers>-Djdk.virtualThreadScheduler.parallelism=8</portolan.test.carriers>
-    <portolan.test.heap>-Xmx1500m</portolan.test.heap>
     <!-- Test JVMs are too short-lived to repay the optimising compiler (C2), which doubles their CPU time. -->
     <portolan.test.jit>-XX:TieredStopAtLevel=1</portolan.test.jit>
     <!-- *IT classes get C2 for cryptography: only C2 uses the processor's AES instructions, and bulk TLS times
@@ -70,8 +65,16 @@
     <portolan.it.jit>-XX:+UnlockDiagnosticVMOptions -XX:-DisplayVMOutput "-XX:CompilerDirectivesFile=${maven.multiModuleProjectDirectory}/.mvn/test-jit.json"</portolan.it.jit>
     <!-- JVMs that run a module's *IT classes in parallel. Modules whose tests mostly wait raise it. -->
     <portolan.it.forks>1</portolan.it.forks>
-    <excludedGroups>slow</excludedGroups>
+    <!-- The tiers of tests; see CONTRIBUTING.md. -->
+    <excludedGroups>slow,long</excludedGroups>
+    <!-- The record of the tests' outcomes. With portolan.resume, a test that has passed there is left out. -->
+    <portolan.outcomes.root>${maven.multiModuleProjectDirectory}/${portolan.target}/test-outcomes</portolan.outcomes.root>
+    <portolan.resume>false</portolan.resume>
     <portolan.seeds.minimum>true</portolan.seeds.minimum>
+    <!-- The output of a test class goes to target/*-reports/CLASS-output.txt. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <surefire.printSummary>false</surefire.printSummary>
+    <failsafe.printSummary>false</failsafe.printSummary>
     <!-- Lets -Dtest=NAME with -am pass through modules that have no such test. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
@@ -81,9 +84,8 @@
     <portolan.lint>all,-classfile,-options,-overloads,-path,-processing,-serial,-this-escape,-try</portolan.lint>
     <portolan.errorprone>-XepExcludedPaths:.*/(generated-sources|generated-test-sources)/.* -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:InlineMeSuggester:OFF -Xep:StringConcatToTextBlock:OFF</portolan.errorprone>
     <portolan.nullaway>-Xep:EnumOrdinal:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.portolan -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Parameters,picocli.CommandLine.Option,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:TreatGeneratedAsUnannotated=true</portolan.nullaway>
-    <portolan.format.skip>false</portolan.format.skip>
-    <portolan.format.files>--changed</portolan.format.files>
-    <skipTests>false</skipTests>
+    <!-- The argument of scripts/test-summary when a module has passed. -->
+    <portolan.summary>--module=${project.artifactId}</portolan.summary>
 
     <!-- Libraries -->
     <atomix.version>3.1.12</atomix.version>
@@ -741,6 +743,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- scripts/test runs tests with it, without Maven. -->
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-console</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
@@ -763,6 +771,8 @@
           <version>0.6.1</version>
           <configuration>
             <protocArtifact>com.google.protobuf:protoc:${protobuf.version}:exe:${os.detected.classifier}</protocArtifact>
+            <!-- Regenerated sources would make every build compile these modules and their dependents again. -->
+            <checkStaleness>true</checkStaleness>
             <protocPlugins>
               <protocPlugin>
                 <id>vertx-grpc-protoc-plugin2</id>
@@ -807,9 +817,9 @@
           <version>3.9.0</version>
         </plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>exec-maven-plugin</artifactId>
+          <version>3.6.4</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -817,40 +827,12 @@
           <version>3.16.0</version>
           <configuration>
             <fork>true</fork>
-            <maxmem>1g</maxmem>
-            <showWarnings>true</showWarnings>
             <parameters>true</parameters>
+            <showWarnings>false</showWarnings>
             <compilerArgs>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xlint:${portolan.lint}</arg>
-              <arg>-Werror</arg>
-              <arg>-Xplugin:ErrorProne ${portolan.errorprone} ${portolan.nullaway}</arg>
               <arg>-J-XX:+UseSerialGC</arg>
               <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${error-prone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -858,19 +840,15 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${portolan.jvm.flags} ${portolan.test.heap} ${portolan.test.jit} ${portolan.test.carriers} -XX:+UseSerialGC -Dfile.encoding=UTF-8</argLine>
+            <argLine>"@${maven.multiModuleProjectDirectory}/.mvn/test.options" ${portolan.test.jit}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <useModulePath>false</useModulePath>
             <systemPropertyVariables>
               <logback.configurationFile>${maven.multiModuleProjectDirectory}/.mvn/logback-test.xml</logback.configurationFile>
               <portolan.test.log>${portolan.test.log}</portolan.test.log>
               <portolan.seeds.minimum>${portolan.seeds.minimum}</portolan.seeds.minimum>
+              <portolan.outcomes>${portolan.outcomes.root}/${project.artifactId}</portolan.outcomes>
             </systemPropertyVariables>
-            <properties>
-              <configurationParameters>
-                junit.jupiter.execution.timeout.default = 10 m
-              </configurationParameters>
-            </properties>
           </configuration>
         </plugin>
         <plugin>
@@ -879,18 +857,15 @@
           <version>${surefire.version}</version>
           <configuration>
             <forkCount>${portolan.it.forks}</forkCount>
-            <argLine>${portolan.jvm.flags} ${portolan.test.heap} ${portolan.it.jit} ${portolan.test.carriers} -XX:+UseSerialGC -Dfile.encoding=UTF-8</argLine>
+            <argLine>"@${maven.multiModuleProjectDirectory}/.mvn/test.options" ${portolan.it.jit}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <useModulePath>false</useModulePath>
             <systemPropertyVariables>
               <logback.configurationFile>${maven.multiModuleProjectDirectory}/.mvn/logback-test.xml</logback.configurationFile>
               <portolan.test.log>${portolan.test.log}</portolan.test.log>
+              <portolan.seeds.minimum>${portolan.seeds.minimum}</portolan.seeds.minimum>
+              <portolan.outcomes>${portolan.outcomes.root}/${project.artifactId}</portolan.outcomes>
             </systemPropertyVariables>
-            <properties>
-              <configurationParameters>
-                junit.jupiter.execution.timeout.default = 10 m
-              </configurationParameters>
-            </properties>
           </configuration>
         </plugin>
       </plugins>
@@ -923,7 +898,8 @@
         <version>3.7.0</version>
         <executions>
           <execution>
-            <id>one-version-of-everything</id>
+            <id>maven-version</id>
+            <inherited>false</inherited>
             <goals>
               <goal>enforce</goal>
             </goals>
@@ -932,42 +908,7 @@
                 <requireMavenVersion>
                   <version>[3.8.1,)</version>
                 </requireMavenVersion>
-                <dependencyConvergence/>
-                <banDuplicatePomDependencyVersions/>
               </rules>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- Enforces minimum versions of the libraries that handle untrusted input. -->
-            <id>no-library-below-its-floor</id>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <externalRules>
-                  <location>${maven.multiModuleProjectDirectory}/.mvn/library-floor.xml</location>
-                  <xsltLocation>${maven.multiModuleProjectDirectory}/.mvn/library-floor.xsl</xsltLocation>
-                </externalRules>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- The profile `full` adds Error Prone. -->
-            <id>default-testCompile</id>
-            <configuration>
-              <compilerArgs combine.self="override">
-                <arg>-Xlint:${portolan.lint}</arg>
-                <arg>-Werror</arg>
-                <arg>-J-XX:+UseSerialGC</arg>
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
-              </compilerArgs>
             </configuration>
           </execution>
         </executions>
@@ -987,11 +928,24 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <inherited>false</inherited>
         <executions>
           <execution>
+            <!-- scripts/test reads this file, and takes its time for that of the module's last build. -->
+            <id>test-class-path</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <outputFile>${project.build.directory}/test-class-path</outputFile>
+              <regenerateFile>true</regenerateFile>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- scripts/format runs this. -->
             <id>fetch-formatter</id>
-            <phase>verify</phase>
+            <inherited>false</inherited>
+            <phase>none</phase>
             <goals>
               <goal>copy</goal>
             </goals>
@@ -1029,41 +983,46 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <inherited>false</inherited>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
-            <id>test-launcher</id>
+            <id>test-summary</id>
             <phase>verify</phase>
             <goals>
-              <goal>run</goal>
+              <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>${skipTests}</skip>
-              <target>
-                <exec executable="bash" failonerror="true">
-                  <arg value="${project.basedir}/scripts/test-launcher"/>
-                </exec>
-              </target>
+              <executable>bash</executable>
+              <arguments>
+                <argument>${maven.multiModuleProjectDirectory}/scripts/test-summary</argument>
+                <argument>${portolan.summary}</argument>
+                <argument>${portolan.outcomes.root}</argument>
+              </arguments>
             </configuration>
           </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
           <execution>
-            <id>check-format</id>
-            <phase>verify</phase>
+            <!-- The root module ends before any other starts. -->
+            <id>forget-outcomes</id>
+            <inherited>false</inherited>
+            <phase>pre-integration-test</phase>
             <goals>
-              <goal>run</goal>
+              <goal>clean</goal>
             </goals>
             <configuration>
-              <skip>${portolan.format.skip}</skip>
-              <target>
-                <exec executable="bash" failonerror="true">
-                  <arg value="${project.basedir}/scripts/format"/>
-                  <arg value="--check"/>
-                  <arg value="${portolan.format.files}"/>
-                  <env key="FORMATTER" value="${project.build.directory}/formatter"/>
-                </exec>
-              </target>
+              <skip>${portolan.resume}</skip>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${portolan.outcomes.root}</directory>
+                </fileset>
+              </filesets>
             </configuration>
           </execution>
         </executions>
@@ -1073,86 +1032,92 @@
 
   <profiles>
     <profile>
-      <!-- Adds the checks that are too slow for every build: tests tagged `slow`, Error Prone on test
-           sources, more random seeds, and the format of unchanged files. CI uses it. -->
-      <id>full</id>
-      <properties>
-        <excludedGroups/>
-        <portolan.seeds.minimum>false</portolan.seeds.minimum>
-        <portolan.format.files>.</portolan.format.files>
-      </properties>
+      <!-- Static analysis, as scripts/lint runs it: javac's warnings, Error Prone, NullAway and the rules for libraries. -->
+      <id>lint</id>
       <build>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
+            <artifactId>maven-enforcer-plugin</artifactId>
             <executions>
               <execution>
-                <!-- NullAway is off because tests pass null on purpose. -->
-                <id>default-testCompile</id>
+                <id>one-version-of-everything</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
                 <configuration>
-                  <compilerArgs combine.self="override">
-                    <arg>-XDcompilePolicy=simple</arg>
-                    <arg>--should-stop=ifError=FLOW</arg>
-                    <arg>-Xlint:${portolan.lint}</arg>
-                    <arg>-Werror</arg>
-                    <arg>-Xplugin:ErrorProne ${portolan.errorprone} -Xep:NullAway:OFF</arg>
-                    <arg>-J-XX:+UseSerialGC</arg>
-                    <arg>-J-XX:TieredStopAtLevel=1</arg>
-                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                    <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                    <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-                  </compilerArgs>
+                  <rules>
+                    <dependencyConvergence/>
+                    <banDuplicatePomDependencyVersions/>
+                  </rules>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- Enforces minimum versions of the libraries that handle untrusted input. -->
+                <id>no-library-below-its-floor</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <externalRules>
+                      <location>${maven.multiModuleProjectDirectory}/.mvn/library-floor.xml</location>
+                      <xsltLocation>${maven.multiModuleProjectDirectory}/.mvn/library-floor.xsl</xsltLocation>
+                    </externalRules>
+                  </rules>
                 </configuration>
               </execution>
             </executions>
           </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- Compiles without Error Prone and NullAway, for the launcher and for fast local iterations. -->
-      <id>quick</id>
-      <activation>
-        <property>
-          <name>quick</name>
-        </property>
-      </activation>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerArgs combine.self="override">
-                  <arg>-J-XX:+UseSerialGC</arg>
-                  <arg>-J-XX:TieredStopAtLevel=1</arg>
-                </compilerArgs>
-                <annotationProcessorPaths combine.self="override"/>
-                <showWarnings>false</showWarnings>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-        <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <showWarnings>true</showWarnings>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xlint:${portolan.lint}</arg>
+                <arg>-Werror</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+              </compilerArgs>
+              <annotationProcessorPaths combine.children="append">
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${error-prone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
             <executions>
               <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>-Xplugin:ErrorProne ${portolan.errorprone} ${portolan.nullaway}</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- NullAway is off because tests pass null on purpose. -->
                 <id>default-testCompile</id>
                 <configuration>
-                  <compilerArgs combine.self="override">
-                    <arg>-J-XX:+UseSerialGC</arg>
-                    <arg>-J-XX:TieredStopAtLevel=1</arg>
+                  <compilerArgs combine.children="append">
+                    <arg>-Xplugin:ErrorProne ${portolan.errorprone} -Xep:NullAway:OFF</arg>
                   </compilerArgs>
                 </configuration>
               </execution>

@@ -4,7 +4,6 @@ import static dev.portolan.api.crd.ComparedServers.CRDS;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -30,7 +29,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -150,11 +148,8 @@ class CrdServingIT {
 
     @Test
     void establishesRealDefinitions() throws IOException {
-        Optional<Path> directory = ConformanceData.sharedPath("data/manifests/crds");
-        assumeTrue(
-                directory.isPresent(),
-                "shared/data/manifests was not found next to the repository");
-        List<Document> definitions = definitionsIn(directory.get());
+        Path directory = ConformanceData.requireShared("data/manifests/crds");
+        List<Document> definitions = definitionsIn(directory);
 
         for (Document definition : definitions) {
             ApiTarget.Response created =

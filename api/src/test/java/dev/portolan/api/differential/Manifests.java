@@ -40,8 +40,6 @@ final class Manifests {
     static List<ObjectNode> published() throws IOException {
         Optional<Path> directory = ConformanceData.sharedPath("data/manifests");
         if (directory.isEmpty()) {
-            System.out.println(
-                    "shared/data/manifests is absent: only this test's own manifests run");
             return List.of();
         }
         List<ObjectNode> manifests = new ArrayList<>();

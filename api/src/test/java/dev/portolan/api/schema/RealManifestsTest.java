@@ -1,7 +1,6 @@
 package dev.portolan.api.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
@@ -34,11 +33,8 @@ class RealManifestsTest {
 
     @BeforeAll
     static void readManifests() throws IOException {
-        Optional<Path> directory = ConformanceData.sharedPath("data/manifests");
-        assumeTrue(
-                directory.isPresent(),
-                "shared/data/manifests was not found next to the repository");
-        try (Stream<Path> files = Files.walk(directory.get())) {
+        Path directory = ConformanceData.requireShared("data/manifests");
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file :
                     files.filter(path -> path.toString().matches(".*\\.ya?ml")).sorted().toList()) {
                 try (MappingIterator<JsonNode> documents =

@@ -3,7 +3,6 @@ package dev.portolan.chaos.e2e;
 import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.portolan.model.fixture.ConformanceData;
 
@@ -17,7 +16,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Runs KubeFed's manifests on real clusters. The lab has no registry, so the images are replaced.
@@ -75,9 +73,7 @@ class KubeFedIT {
     @Test
     @Tag("long")
     void runsKubeFedsSamplesOnClustersThatJoinAsInKubeFed() throws IOException {
-        Optional<Path> found = ConformanceData.sharedPath("data/manifests/kubefed-example");
-        assumeTrue(found.isPresent(), "shared/data/manifests was not found next to the repository");
-        Path samples = found.orElseThrow();
+        Path samples = ConformanceData.requireShared("data/manifests/kubefed-example");
         LabKubectl control = federation.control().in(SAMPLES);
         LabKubectl first = federation.member("beta").in(SAMPLES);
         LabKubectl second = federation.member("gamma").in(SAMPLES);

@@ -238,8 +238,9 @@ class RepositoryTest {
         return files;
     }
 
+    /** Returns the modules that hold code. Those below {@code .mvn} only serve the build. */
     private static List<Path> modules() throws IOException {
-        return Pattern.compile("<module>(.+)</module>")
+        return Pattern.compile("<module>([^.].+)</module>")
                 .matcher(Files.readString(ROOT.resolve("pom.xml")))
                 .results()
                 .map(module -> ROOT.resolve(module.group(1)))

@@ -2,7 +2,6 @@ package dev.portolan.daemon.federation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.portolan.api.kubefed.KubeFedTranslator;
 import dev.portolan.api.schema.KindRegistry;
@@ -154,9 +153,7 @@ class KubeFedIT {
 
     @Test
     void runsKubeFedsSamples() {
-        Optional<RealManifests> found = RealManifests.find();
-        assumeTrue(found.isPresent(), "shared/data/manifests was not found next to the repository");
-        RealManifests manifests = found.orElseThrow();
+        RealManifests manifests = RealManifests.require();
         List<Document> sample = manifests.read("kubefed-example/sample1");
         federation.apply(Namespace.NONE, manifests.read("kubefed-example/config"));
         federation.apply(

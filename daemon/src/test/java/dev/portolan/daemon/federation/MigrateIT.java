@@ -2,7 +2,6 @@ package dev.portolan.daemon.federation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.portolan.daemon.Portolan;
 import dev.portolan.daemon.demo.TestFederation;
@@ -29,7 +28,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -145,9 +143,7 @@ class MigrateIT {
     }
 
     private static Path samples(String name) {
-        Optional<RealManifests> manifests = RealManifests.find();
-        assumeTrue(manifests.isPresent(), "the shared manifests are missing");
-        return manifests.orElseThrow().root().resolve(name);
+        return RealManifests.require().root().resolve(name);
     }
 
     private static Output migrate(String peer, Path directory) {

@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -22,9 +21,9 @@ record RealManifests(Path root) {
     /** The API versions of Istio and Kustomize, which a plain cluster does not serve. */
     private static final String ADD_ON_API_VERSIONS = ".*istio\\.io/.*|kustomize\\..*";
 
-    /** Locates the manifests; empty if the directory does not exist. */
-    static Optional<RealManifests> find() {
-        return ConformanceData.sharedPath("data/manifests").map(RealManifests::new);
+    /** Returns the manifests, or skips the test if they are missing. */
+    static RealManifests require() {
+        return new RealManifests(ConformanceData.requireShared("data/manifests"));
     }
 
     /**

@@ -2,7 +2,6 @@ package dev.portolan.daemon.federation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.model.cluster.MemberCluster;
@@ -84,9 +83,7 @@ class RealManifestsIT {
 
     @BeforeAll
     static void applyEverything() throws Exception {
-        Optional<RealManifests> found = RealManifests.find();
-        assumeTrue(found.isPresent(), "shared/data/manifests was not found next to the repository");
-        RealManifests manifests = found.orElseThrow();
+        RealManifests manifests = RealManifests.require();
         APPLIED.put(BOUTIQUE, manifests.onlineBoutique());
         APPLIED.put(GUESTBOOK, manifests.guestbook());
         APPLIED.put(DEFAULT, manifests.cassandra());

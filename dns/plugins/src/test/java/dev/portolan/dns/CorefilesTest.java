@@ -9,7 +9,6 @@ import dev.portolan.model.fixture.ConformanceData;
 import dev.portolan.model.net.HostPort;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -22,20 +21,14 @@ import java.util.stream.Stream;
 
 /** Tests the validation of complete Corefiles, both real-world and invalid ones. */
 class CorefilesTest {
-    static boolean corefilesAvailable() {
-        return ConformanceData.sharedPath("data/corefiles").isPresent();
-    }
-
     static List<Path> corefiles() throws IOException {
-        try (Stream<Path> files =
-                Files.list(ConformanceData.sharedPath("data/corefiles").orElseThrow())) {
+        try (Stream<Path> files = Files.list(ConformanceData.requireShared("data/corefiles"))) {
             return files.filter(file -> file.toString().endsWith(".Corefile")).sorted().toList();
         }
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("corefiles")
-    @EnabledIf("corefilesAvailable")
     void acceptsRealWorldCorefiles(Path file) throws IOException {
         String text = Files.readString(file);
         if (isTemplate(text)) {

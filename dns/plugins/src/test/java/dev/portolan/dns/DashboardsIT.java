@@ -16,7 +16,6 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -27,7 +26,6 @@ import java.util.List;
 
 /** Checks that a Grafana dashboard for CoreDNS works with this server's metrics. */
 @Timeout(120)
-@EnabledIf("dashboardAvailable")
 class DashboardsIT {
     private static final String COREFILE =
             """
@@ -43,10 +41,6 @@ class DashboardsIT {
             """;
 
     @TempDir private Path directory;
-
-    static boolean dashboardAvailable() {
-        return ConformanceData.sharedPath("data/dashboards/k8s-coredns.json").isPresent();
-    }
 
     @Test
     void everyPanelHasData() throws Exception {
@@ -85,8 +79,7 @@ class DashboardsIT {
         JsonNode dashboard =
                 new ObjectMapper()
                         .readTree(
-                                ConformanceData.sharedPath("data/dashboards/k8s-coredns.json")
-                                        .orElseThrow()
+                                ConformanceData.requireShared("data/dashboards/k8s-coredns.json")
                                         .toFile());
         List<String> panelQueries = new ArrayList<>();
         for (JsonNode expression : dashboard.findValues("expr")) {

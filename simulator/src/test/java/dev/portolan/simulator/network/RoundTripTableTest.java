@@ -3,18 +3,15 @@ package dev.portolan.simulator.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.portolan.model.fixture.ConformanceData;
 import dev.portolan.simulator.network.RoundTripTable.Source;
 
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 class RoundTripTableTest {
     private static final CloudRegion FRANKFURT = CloudRegion.parse("aws/eu-central-1");
@@ -47,23 +44,13 @@ class RoundTripTableTest {
 
     @Test
     void bundledTableMatchesDerivationFromPublishedMeasurements() throws IOException {
-        Optional<Path> directory = findMeasurementsDirectory();
-        Assumptions.assumeTrue(
-                directory.isPresent(),
-                "shared/data/latency is absent: the table is not re-derived");
+        Path directory = ConformanceData.requireShared("data/latency");
         try (var resource = RoundTripTable.class.getResourceAsStream("round-trips.csv")) {
             String checkedIn =
                     new String(
                             Objects.requireNonNull(resource).readAllBytes(),
                             StandardCharsets.UTF_8);
-            assertThat(checkedIn).isEqualTo(new RoundTripDerivation(directory.get()).render());
+            assertThat(checkedIn).isEqualTo(new RoundTripDerivation(directory).render());
         }
-    }
-
-    private static Optional<Path> findMeasurementsDirectory() {
-        return Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent)
-                .map(directory -> directory.resolve("shared/data/latency"))
-                .filter(Files::isDirectory)
-                .findFirst();
     }
 }

@@ -18,7 +18,6 @@ import dev.portolan.dns.wire.ResourceRecord;
 import dev.portolan.dns.wire.ResponseCode;
 import dev.portolan.model.fixture.ConformanceData;
 
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -53,8 +52,7 @@ class TransferConformanceTest {
 
     @Test
     void transfersSameRecordsAsCoreDns() {
-        Assumptions.assumeTrue(
-                ConformanceData.dnsFixture("kubernetes.axfr").isObject(), "needs the shared cases");
+        ConformanceData.requireShared("spec/cases/dns-fixtures.json");
         Reply reply =
                 chain("kubernetes.serve", "transfer {\nto *\n}")
                         .query(requestOver(DnsTransport.TCP));
