@@ -139,7 +139,7 @@ public final class ApiServer implements AutoCloseable {
                         SpdyUpgrades::install,
                         request -> route(request, mounts, httpHandler, audit),
                         httpHandler::close);
-        LOG.info("event=api_started cluster={} url={}", options.name(), listener.url());
+        LOG.info("event=api-started cluster={} url={}", options.name(), listener.url());
         crds.start();
         return new ApiServer(listener, api, crds);
     }

@@ -141,7 +141,7 @@ public final class SystemObjectInitializer {
         if (store.write(Write.update(role.key(), plain, role.revision()))
                 instanceof WriteOutcome.Written) {
             LOG.warn(
-                    "event=role_aggregation_stopped name={} reason=\"autoupdate is false\"",
+                    "event=role-aggregation-stopped name={} reason=\"autoupdate is false\"",
                     role.key().name());
         } else {
             stopAggregationIfProtected(role.key());

@@ -144,7 +144,7 @@ public final class SimulatedCluster implements AutoCloseable {
             RandomGenerator random) {
         var cluster = new SimulatedCluster(spec, fleet, directory, network, vertx, clock, random);
         cluster.driver.start();
-        LOG.info("event=member_started member={} api={}", spec.name(), cluster.apiUrl());
+        LOG.info("event=member-started member={} api={}", spec.name(), cluster.apiUrl());
         return cluster;
     }
 
@@ -295,7 +295,7 @@ public final class SimulatedCluster implements AutoCloseable {
     public synchronized void resume() {
         requireState(Lifecycle.PAUSED, "resumed");
         lifecycle = Lifecycle.RUNNING;
-        LOG.info("event=member_resumed member={}", name());
+        LOG.info("event=member-resumed member={}", name());
         pauseLock.resume();
         network.setFrozen(name(), false);
     }
@@ -317,7 +317,7 @@ public final class SimulatedCluster implements AutoCloseable {
     public synchronized void restart() {
         requireState(Lifecycle.KILLED, "restarted");
         lifecycle = Lifecycle.RUNNING;
-        LOG.info("event=member_restarted member={}", name());
+        LOG.info("event=member-restarted member={}", name());
         controllers.afterPowerLoss(clock.instant());
         pauseLock.resume();
         network.setDown(name(), false);
@@ -338,9 +338,9 @@ public final class SimulatedCluster implements AutoCloseable {
 
     private void suspendSteps(String reason) throws InterruptedException {
         if (!pauseLock.pause()) {
-            LOG.warn("event=member_step_still_running member={} reason={}", name(), reason);
+            LOG.warn("event=member-step-still-running member={} reason={}", name(), reason);
         }
-        LOG.info("event=member_suspended member={} reason={}", name(), reason);
+        LOG.info("event=member-suspended member={} reason={}", name(), reason);
     }
 
     private void requireState(Lifecycle expected, String action) {

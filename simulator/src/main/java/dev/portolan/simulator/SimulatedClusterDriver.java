@@ -87,7 +87,7 @@ final class SimulatedClusterDriver implements AutoCloseable {
                 LockSupport.parkNanos(this, sleepTime.toNanos());
             }
         } catch (InterruptedException e) {
-            LOG.debug("event=member_driver_ended member={}", member);
+            LOG.debug("event=member-driver-ended member={}", member);
         }
     }
 
@@ -112,7 +112,7 @@ final class SimulatedClusterDriver implements AutoCloseable {
             }
         } catch (RuntimeException e) {
             // An invalid object must not stop the driver. The next change or tick retries.
-            LOG.error("event=member_step_failed member={}", member, e);
+            LOG.error("event=member-step-failed member={}", member, e);
         }
         sleepTime = Duration.between(now, next);
     }

@@ -103,7 +103,7 @@ public final class RbacAuthorizer {
 
     private static void logUnreadable(Document binding, DocumentException problem) {
         LOG.warn(
-                "event=binding_unreadable name={} reason=\"{}\"",
+                "event=binding-unreadable name={} reason=\"{}\"",
                 binding.name(),
                 problem.getMessage());
     }

@@ -110,7 +110,7 @@ public final class AuditFileWriter implements AutoCloseable {
     private void drop(String reason) {
         long total = droppedLines.incrementAndGet();
         if (Long.bitCount(total) == 1) { // Log at powers of two to avoid a flood.
-            LOG.error("event=audit_events_dropped total={} reason=\"{}\"", total, reason);
+            LOG.error("event=audit-events-dropped total={} reason=\"{}\"", total, reason);
         }
     }
 

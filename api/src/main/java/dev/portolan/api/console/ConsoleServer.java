@@ -99,7 +99,7 @@ public final class ConsoleServer implements AutoCloseable {
                             reads.close();
                             files.close();
                         });
-        LOG.info("event=console_started url={}", listener.url());
+        LOG.info("event=console-started url={}", listener.url());
         return new ConsoleServer(listener);
     }
 

@@ -78,7 +78,7 @@ final class ControllerDriver implements AutoCloseable {
                         new Session(term.get()).run();
                     }
                 } catch (RuntimeException e) {
-                    LOG.warn("event=controller_restarts controller={}", name, e);
+                    LOG.warn("event=controller-restarts controller={}", name, e);
                 }
                 Thread.sleep(TICK);
             }
@@ -127,7 +127,7 @@ final class ControllerDriver implements AutoCloseable {
         @Override
         public void onClosed(StoreException reason) {
             LOG.info(
-                    "event=controller_watch_closed controller={} reason={}", name, reason.reason());
+                    "event=controller-watch-closed controller={} reason={}", name, reason.reason());
             ended = true;
         }
 
@@ -176,7 +176,7 @@ final class ControllerDriver implements AutoCloseable {
                 return controller.reconcile(key);
             } catch (RuntimeException e) {
                 if (isCurrent()) {
-                    LOG.warn("event=reconcile_failed controller={} object=\"{}\"", name, key, e);
+                    LOG.warn("event=reconcile-failed controller={} object=\"{}\"", name, key, e);
                 }
                 return false;
             }

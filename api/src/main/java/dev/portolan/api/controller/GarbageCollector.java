@@ -224,7 +224,7 @@ final class GarbageCollector implements ObjectController, OwnerGraph {
         Result result = send("DELETE", object, options);
         if (result == Result.DONE) {
             LOG.info(
-                    "event=garbage_collected object=\"{}\" owner=\"{}\"",
+                    "event=garbage-collected object=\"{}\" owner=\"{}\"",
                     object.key(),
                     delete.owner());
             if (ownerNeverSeen) {

@@ -61,7 +61,7 @@ record RoleAggregationController(ResourceStore store, RuleResolver resolver)
                 }
             } catch (DocumentException | StoreException e) {
                 LOG.warn(
-                        "event=role_not_aggregated name={} reason=\"{}\"",
+                        "event=role-not-aggregated name={} reason=\"{}\"",
                         role.key().name(),
                         e.getMessage());
                 complete = false;

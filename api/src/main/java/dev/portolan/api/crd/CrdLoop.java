@@ -68,7 +68,7 @@ public final class CrdLoop implements AutoCloseable {
                 }
             }
         } catch (StoreException e) {
-            LOG.debug("event=crd_pass_failed cause=\"{}\"", e.getMessage());
+            LOG.debug("event=crd-pass-failed cause=\"{}\"", e.getMessage());
         }
     }
 

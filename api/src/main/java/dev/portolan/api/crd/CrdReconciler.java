@@ -97,7 +97,7 @@ public final class CrdReconciler {
                 done &= step.test(definition);
             } catch (RuntimeException e) {
                 LOG.warn(
-                        "event=crd_reconcile_failed crd={} cause=\"{}\"",
+                        "event=crd-reconcile-failed crd={} cause=\"{}\"",
                         definition.type(),
                         e.toString());
                 if (e instanceof StoreException failure
@@ -164,7 +164,7 @@ public final class CrdReconciler {
         } catch (ApiException e) {
             problem = e.status().message();
         }
-        LOG.warn("event=crd_invalid crd={} cause=\"{}\"", stored.name(), problem);
+        LOG.warn("event=crd-invalid crd={} cause=\"{}\"", stored.name(), problem);
         ObjectNode status = CrdStatus.ofInvalid(problem, clock.instant());
         return stored.edit(root -> root.set("status", status));
     }
@@ -191,7 +191,7 @@ public final class CrdReconciler {
         if (!isEmpty || !write(definition, CrdReconciler::release)) {
             return false;
         }
-        LOG.info("event=crd_finalized crd={}", definition.type());
+        LOG.info("event=crd-finalized crd={}", definition.type());
         return true;
     }
 

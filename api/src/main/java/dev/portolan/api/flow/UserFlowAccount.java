@@ -161,7 +161,7 @@ final class UserFlowAccount {
         long now = System.nanoTime();
         if (now - nextLogAtNanos >= 0) {
             nextLogAtNanos = now + LOG_INTERVAL_NANOS;
-            LOG.warn("event=user_throttled user=\"{}\" reason=\"{}\"", name, reason);
+            LOG.warn("event=user-throttled user=\"{}\" reason=\"{}\"", name, reason);
         }
         return new ThrottledException(
                 "user \"" + name + "\" " + reason,

@@ -86,7 +86,7 @@ final class BackupRpcHandler implements Service {
             throw e.reason() == StoreException.Reason.UNAVAILABLE ? withRecoveryHint(e) : e;
         } catch (IOException e) {
             LOG.info(
-                    "event=backup_abandoned user=\"{}\" bytes={} reason=\"{}\"",
+                    "event=backup-abandoned user=\"{}\" bytes={} reason=\"{}\"",
                     identity.user(),
                     stream.bytesWritten(),
                     e.getMessage());

@@ -125,7 +125,7 @@ public final class GrpcApiServer implements AutoCloseable {
                             handlerThreads.shutdownNow();
                             backupThreads.shutdownNow();
                         });
-        LOG.info("event=grpc_started url={}", listener.url());
+        LOG.info("event=grpc-started url={}", listener.url());
         return new GrpcApiServer(listener);
     }
 

@@ -307,7 +307,7 @@ final class GrpcCallExecutor {
         try {
             return write.get();
         } catch (IllegalStateException e) {
-            LOG.debug("event=grpc_answer_too_late reason=\"{}\"", e.getMessage());
+            LOG.debug("event=grpc-answer-too-late reason=\"{}\"", e.getMessage());
             return Future.failedFuture(e);
         }
     }

@@ -139,7 +139,7 @@ public final class GrpcPluginClient implements PlacementPluginClient, AutoClosea
 
     private static PluginResponse failedResponse(
             PlacementPlugin plugin, Instant now, String reason) {
-        LOG.warn("event=plugin_silent plugin={} reason=\"{}\"", plugin.name(), reason);
+        LOG.warn("event=plugin-silent plugin={} reason=\"{}\"", plugin.name(), reason);
         return PluginResponse.failed(plugin.name(), now, reason);
     }
 
@@ -151,7 +151,7 @@ public final class GrpcPluginClient implements PlacementPluginClient, AutoClosea
                     .toCompletableFuture()
                     .get(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("event=plugins_linger", e);
+            LOG.warn("event=plugins-linger", e);
         }
     }
 }

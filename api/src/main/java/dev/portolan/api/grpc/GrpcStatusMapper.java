@@ -41,7 +41,7 @@ final class GrpcStatusMapper {
             addPushback(response.trailers(), throttled);
         }
         if (status == GrpcStatus.INTERNAL) {
-            LOG.error("event=grpc_call_failed", failure);
+            LOG.error("event=grpc-call-failed", failure);
             response.statusMessage("internal server error; see the server log");
         } else {
             response.statusMessage(

@@ -119,7 +119,7 @@ final class NodeRpcHandler implements Service {
         return switch (change.get()) {
             case Done done -> {
                 LOG.info(
-                        "event=nodes_changed change={} node={} user=\"{}\"",
+                        "event=nodes-changed change={} node={} user=\"{}\"",
                         operation,
                         done.node(),
                         caller.user());

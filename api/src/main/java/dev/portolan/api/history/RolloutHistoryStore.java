@@ -172,7 +172,7 @@ public final class RolloutHistoryStore implements ResourceStore {
             }
             WriteOutcome outcome = commit(update.withoutAdded());
             LOG.warn(
-                    "event=revision_not_recorded object=\"{}\" reason=\"{}\"",
+                    "event=revision-not-recorded object=\"{}\" reason=\"{}\"",
                     update.workload().key(),
                     e.getMessage());
             return outcome;

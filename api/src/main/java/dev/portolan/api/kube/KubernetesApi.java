@@ -121,7 +121,7 @@ public final class KubernetesApi {
             return ApiErrors.fromStoreException(e).toResponse();
         } catch (RuntimeException e) {
             LOG.error(
-                    "event=request_failed method={} path={}", request.method(), request.path(), e);
+                    "event=request-failed method={} path={}", request.method(), request.path(), e);
             return ApiErrors.internal("see the server's log").toResponse();
         }
     }

@@ -138,7 +138,7 @@ public final class HttpsListener implements AutoCloseable {
                     .toCompletableFuture()
                     .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("event=listener_close_failed url={} reason=\"{}\"", url(), e.toString());
+            LOG.warn("event=listener-close-failed url={} reason=\"{}\"", url(), e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -166,7 +166,7 @@ public final class HttpsListener implements AutoCloseable {
     private static void logConnectionErrors(HttpConnection connection) {
         connection.exceptionHandler(error ->
                 LOG.debug(
-                        "event=connection_broken client={} reason=\"{}\"",
+                        "event=connection-broken client={} reason=\"{}\"",
                         connection.remoteAddress(),
                         error.toString()));
     }

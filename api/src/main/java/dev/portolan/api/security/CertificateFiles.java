@@ -46,7 +46,7 @@ public final class CertificateFiles {
         if (!pem.equals(loaded.pem())) {
             loaded = parse(pem);
             LOG.info(
-                    "event=certificate_reloaded file={} expires={}",
+                    "event=certificate-reloaded file={} expires={}",
                     certificateFile,
                     loaded.identity().leaf().getNotAfter().toInstant());
         }

@@ -102,7 +102,7 @@ final class OidcKeyRefresher implements AutoCloseable {
             }
             keys = JWKSet.parse(get(discovery.text("jwks_uri"))).toPublicJWKSet();
         } catch (IOException | ParseException | RuntimeException e) {
-            LOG.warn("event=oidc_keys_not_fetched issuer={} reason=\"{}\"", issuer, e.toString());
+            LOG.warn("event=oidc-keys-not-fetched issuer={} reason=\"{}\"", issuer, e.toString());
         }
     }
 

@@ -182,7 +182,7 @@ public final class ServiceAccountTokens {
                                         new ReadConsistency.NotOlderThan(revision));
                             } catch (StoreException e) {
                                 LOG.debug(
-                                        "event=token_newer_than_store revision={} reason={}",
+                                        "event=token-newer-than-store revision={} reason={}",
                                         revision,
                                         e.reason());
                             } finally {
@@ -221,7 +221,7 @@ public final class ServiceAccountTokens {
                                     && !object.has("metadata", "deletionTimestamp"))
                     .isPresent();
         } catch (StoreException e) {
-            LOG.debug("event=token_not_verifiable reason={}", e.reason());
+            LOG.debug("event=token-not-verifiable reason={}", e.reason());
             return false;
         }
     }

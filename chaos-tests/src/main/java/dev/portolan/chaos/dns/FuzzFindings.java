@@ -24,7 +24,7 @@ final class FuzzFindings {
     /** Records a finding and logs it immediately, in case the server hangs later. */
     synchronized void add(String finding) {
         if (findings.size() < MAX_FINDINGS) {
-            log.error("event=chaos.dns.found {}", finding);
+            log.error("event=chaos-dns-found {}", finding);
             findings.add(finding);
         }
     }

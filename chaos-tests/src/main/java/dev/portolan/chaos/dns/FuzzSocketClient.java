@@ -115,7 +115,7 @@ final class FuzzSocketClient {
                         "the server neither responded nor closed the connection within " + TIMEOUT);
             } catch (EOFException | SocketException e) {
                 // Expected: the server closes the connection after malformed input.
-                log.trace("event=chaos.dns.closed detail={}", e.toString());
+                log.trace("event=chaos-dns-closed detail={}", e.toString());
             }
         }
         return violations;

@@ -66,7 +66,7 @@ final class GarbageUpstream implements AutoCloseable {
                 respond(Arrays.copyOf(packet.getData(), packet.getLength()), packet);
             } catch (IOException | RuntimeException e) {
                 if (!socket.isClosed()) {
-                    log.debug("event=chaos.upstream.failed", e);
+                    log.debug("event=chaos-upstream-failed", e);
                 }
             }
         }

@@ -72,7 +72,7 @@ final class MeasuringTenant {
                         .expect(200);
                 writes.add(System.nanoTime() - dueNanos);
                 if (writes.getLast() / 1e6 > slowWriteMillis) {
-                    LOG.info("event=slow_write millis={}", writes.getLast() / 1_000_000);
+                    LOG.info("event=slow-write millis={}", writes.getLast() / 1_000_000);
                 }
                 placements.add(measurePlacementNanos());
             } catch (IOException | RuntimeException e) {

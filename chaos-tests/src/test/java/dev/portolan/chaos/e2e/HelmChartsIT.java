@@ -133,7 +133,7 @@ class HelmChartsIT {
             release.upgrade(UPGRADED, join).success();
             for (String pod : List.of("portolan-1", "portolan-2")) {
                 eventually(() ->
-                        assertThat(release.host().run("logs", pod)).contains("awaiting_cluster"));
+                        assertThat(release.host().run("logs", pod)).contains("event=awaiting-cluster"));
                 release.portolan(
                         "nodes",
                         "add",

@@ -57,7 +57,7 @@ class ImageIT {
             CommandResult ready =
                     alpha.attempt("wait", "--for=condition=Ready", "pod/portolan", "--timeout=90s");
             String log = alpha.run("logs", "portolan", "--all-containers");
-            assertThat(log).contains("event=api_started").doesNotContain("Exception", "Error");
+            assertThat(log).contains("event=api-started").doesNotContain("Exception", "Error");
             assertThat(ready.exitCode()).as(alpha.run("describe", "pod/portolan") + log).isZero();
             String address = alpha.field("pod/portolan", "{.status.podIP}");
             eventually(() ->

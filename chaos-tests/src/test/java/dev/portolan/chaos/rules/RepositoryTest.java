@@ -60,6 +60,13 @@ class RepositoryTest {
 
     private static final int MAX_README_LINES = 100;
 
+    /**
+     * A log event name with a capital, an underscore, or a dot between words. A placeholder counts
+     * as a word. {@code NAME} stands for any name in prose.
+     */
+    private static final Pattern MISSPELLED_LOG_EVENT =
+            Pattern.compile("\\bevent=(?!NAME\\b)[a-z0-9{}-]*([A-Z_]|\\.[\\w{\"])");
+
     @Test
     void containsNoBuildMachinePaths() throws Exception {
         assertThat(violatingLines(line -> BUILD_MACHINE_PATH.matcher(line).find())).isEmpty();
@@ -80,6 +87,11 @@ class RepositoryTest {
     void theReadmeIsShort() throws IOException {
         assertThat(Files.readAllLines(ROOT.resolve("README.md")))
                 .hasSizeLessThanOrEqualTo(MAX_README_LINES);
+    }
+
+    @Test
+    void logEventNamesAreLowercaseWordsJoinedByHyphens() throws Exception {
+        assertThat(violatingLines(MISSPELLED_LOG_EVENT.asPredicate()::test)).isEmpty();
     }
 
     @Test

@@ -131,7 +131,7 @@ final class UserCredentials implements Interceptor {
                 throw e;
             }
             LoggerFactory.getLogger(UserCredentials.class)
-                    .warn("event=credential_refresh_failed reason=\"{}\"", e.getMessage());
+                    .warn("event=credential-refresh-failed reason=\"{}\"", e.getMessage());
             return last;
         }
     }

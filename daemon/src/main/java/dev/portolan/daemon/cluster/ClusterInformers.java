@@ -85,7 +85,7 @@ final class ClusterInformers implements AutoCloseable {
                         .thenRun(() -> markSynced(kind));
             }
         } catch (InterruptedException e) {
-            log.debug("event=dns.kubernetes.start-stopped");
+            log.debug("event=dns-kubernetes-start-stopped");
         }
     }
 
@@ -133,13 +133,13 @@ final class ClusterInformers implements AutoCloseable {
             return;
         }
         log.warn(
-                "event=dns.kubernetes.watch-failed type={} reason=\"{}\"",
+                "event=dns-kubernetes-watch-failed type={} reason=\"{}\"",
                 kind.type(),
                 failure.getMessage());
     }
 
     private void markSynced(WatchedKind kind) {
-        log.debug("event=dns.kubernetes.read type={}", kind.type());
+        log.debug("event=dns-kubernetes-read type={}", kind.type());
         if (syncedKinds.add(kind) && unsyncedCount.decrementAndGet() == 0) {
             listener.onSynced();
         }

@@ -59,7 +59,7 @@ final class ForwardingItemStore implements ItemStore<GenericKubernetesResource> 
                 listener.onUpsert(type, Document.parse(serialization.asJson(object)));
             } catch (RuntimeException e) {
                 // One unreadable object must not fail the list for all namespaces.
-                log.warn("event=dns.kubernetes.object-ignored type={} key={}", type, key, e);
+                log.warn("event=dns-kubernetes-object-ignored type={} key={}", type, key, e);
             }
         }
         return object;

@@ -51,7 +51,7 @@ public final class InformerKubernetesSource implements KubernetesSource {
         try {
             client = clients.open(request.access());
         } catch (IllegalArgumentException | UncheckedIOException e) {
-            log.error("event=dns.kubernetes.no-access reason=\"{}\"", e.getMessage());
+            log.error("event=dns-kubernetes-no-access reason=\"{}\"", e.getMessage());
             return () -> {};
         }
         return ClusterInformers.start(client, request, listener);

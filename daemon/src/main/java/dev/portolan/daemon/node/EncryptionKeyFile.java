@@ -44,7 +44,7 @@ public final class EncryptionKeyFile {
         if (Files.exists(config.api().pki().resolve("ca.key"))
                 || Files.exists(ControlNodeLayout.of(config).directory())) {
             LOG.warn(
-                    "event=no_encryption_key file={} hint=\"copy it from another node; if none has"
+                    "event=no-encryption-key file={} hint=\"copy it from another node; if none has"
                             + " it, see docs/guides/security.md to encrypt Secrets\"",
                     file);
         } else {

@@ -384,7 +384,7 @@ public final class PortolanNode implements AutoCloseable {
             return READY_TIMEOUT;
         }
         LOG.info(
-                "event=awaiting_cluster node={} hint=\"if this node is new, run: portolan nodes add"
+                "event=awaiting-cluster node={} hint=\"if this node is new, run: portolan nodes add"
                         + " NAME=HOST:PORT\"",
                 control.options().nodeId());
         return JOIN_TIMEOUT;

@@ -42,7 +42,7 @@ public final class ReloadLoop implements AutoCloseable {
                 return;
             } catch (IOException | RuntimeException e) {
                 if (!e.toString().equals(lastFailure)) {
-                    LOG.warn("event=reload_failed setting={} reason=\"{}\"", setting, e.toString());
+                    LOG.warn("event=reload-failed setting={} reason=\"{}\"", setting, e.toString());
                 }
                 lastFailure = e.toString();
             }

@@ -36,7 +36,7 @@ public final class OldGenerationLimiter {
                 }
             }
         } catch (InterruptedException e) {
-            LOG.debug("event=dns.heap-limit.stopped");
+            LOG.debug("event=dns-heap-limit-stopped");
         }
     }
 

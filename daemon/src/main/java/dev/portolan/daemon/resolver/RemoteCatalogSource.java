@@ -207,7 +207,7 @@ public final class RemoteCatalogSource implements CatalogListWatcher, AutoClosea
             synced = false;
             listener.onClosed(e);
         } catch (InterruptedException e) {
-            LOG.debug("event=dns.follow.closed");
+            LOG.debug("event=dns-follow-closed");
         }
     }
 

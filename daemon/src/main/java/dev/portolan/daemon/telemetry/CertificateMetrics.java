@@ -52,7 +52,7 @@ final class CertificateMetrics {
                     .toInstant()
                     .getEpochSecond();
         } catch (IOException | PemException e) {
-            LOG.warn("event=certificate_unreadable file={} reason=\"{}\"", file, e.toString());
+            LOG.warn("event=certificate-unreadable file={} reason=\"{}\"", file, e.toString());
             return 0;
         }
     }

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  * @see <a href="https://www.elastic.co/docs/reference/ecs">ECS</a>
  */
 public final class JsonLogs {
-    private static final Pattern EVENT_NAME = Pattern.compile("event=([\\w.-]+)");
+    private static final Pattern EVENT_NAME = Pattern.compile("event=([a-z0-9-]+)");
 
     private JsonLogs() {}
 

@@ -56,7 +56,7 @@ public final class AutoscalingLoop implements AutoCloseable {
         skipped =
                 new SkippedObjectReporter(
                         ports.events(),
-                        (key, cause) -> LOG.warn("event=set_aside object=\"{}\"", key, cause));
+                        (key, cause) -> LOG.warn("event=set-aside object=\"{}\"", key, cause));
     }
 
     public static AutoscalingLoop start(Ports ports, Duration period) {

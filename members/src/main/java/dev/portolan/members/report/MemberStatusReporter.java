@@ -74,7 +74,7 @@ public final class MemberStatusReporter {
         this.setAside =
                 new SkippedObjectReporter(
                         events,
-                        (key, cause) -> LOG.warn("event=set_aside object=\"{}\"", key, cause));
+                        (key, cause) -> LOG.warn("event=set-aside object=\"{}\"", key, cause));
         this.planner = new StatusReportPlanner(federation, options, setAside);
         this.resyncInterval = options.resyncInterval();
         this.nextPassIn = resyncInterval;

@@ -88,7 +88,7 @@ public final class RolloutController {
         this.setAside =
                 new SkippedObjectReporter(
                         events,
-                        (key, cause) -> LOG.warn("event=set_aside object=\"{}\"", key, cause));
+                        (key, cause) -> LOG.warn("event=set-aside object=\"{}\"", key, cause));
         statusCache.addListener((_, _) -> signal.raise());
     }
 

@@ -91,7 +91,7 @@ public final class ReplicationController implements AutoCloseable {
         failureEvents =
                 new SkippedObjectReporter(
                         events,
-                        (key, cause) -> LOG.warn("event=set_aside object=\"{}\"", key, cause));
+                        (key, cause) -> LOG.warn("event=set-aside object=\"{}\"", key, cause));
         reader =
                 new ApplicationViewReader(
                         store,

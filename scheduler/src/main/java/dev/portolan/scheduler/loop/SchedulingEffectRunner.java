@@ -79,7 +79,7 @@ final class SchedulingEffectRunner implements AutoCloseable {
     private void recordEvent(SchedulingEffect.RecordEvent event) {
         if (event.reason().equals(SkippedWorkloadReporter.REASON)) {
             LOG.warn(
-                    "event=set_aside object=\"{}\" message=\"{}\"",
+                    "event=set-aside object=\"{}\" message=\"{}\"",
                     event.involvedObject().key(),
                     event.message());
         }
@@ -92,7 +92,7 @@ final class SchedulingEffectRunner implements AutoCloseable {
         try {
             response = plugins.call(call.plugin(), call.template().content(), call.clusters(), now);
         } catch (RuntimeException e) {
-            LOG.error("event=plugin_call_failed plugin={}", call.plugin().name(), e);
+            LOG.error("event=plugin-call-failed plugin={}", call.plugin().name(), e);
             response = PluginResponse.failed(call.plugin().name(), now, e.toString());
         }
         return new SchedulingInput.PluginResponded(
@@ -116,29 +116,29 @@ final class SchedulingEffectRunner implements AutoCloseable {
                                 effect.event().message());
                 case PlanCommitter.Refused refused ->
                         LOG.info(
-                                "event=plan_refused placement={} shortages={}",
+                                "event=plan-refused placement={} shortages={}",
                                 key,
                                 refused.shortages());
                 case PlanCommitter.OverQuota overQuota ->
                         LOG.info(
-                                "event=plan_over_quota placement={} excesses={}",
+                                "event=plan-over-quota placement={} excesses={}",
                                 key,
                                 overQuota.violations());
                 case PlanCommitter.Stale stale ->
                         LOG.debug(
-                                "event=plan_stale placement={} what=\"{}\"", key, stale.message());
+                                "event=plan-stale placement={} what=\"{}\"", key, stale.message());
             }
             return new SchedulingInput.CommitCompleted(effect, outcome);
         } catch (StoreException e) {
             LOG.warn(
-                    "event=commit_failed placement={} reason={} message=\"{}\"",
+                    "event=commit-failed placement={} reason={} message=\"{}\"",
                     key,
                     e.reason(),
                     e.getMessage());
             return new SchedulingInput.WriteFailed(key, String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
             // Without a result, the placement would stay in flight until the leadership changes.
-            LOG.error("event=commit_failed placement={}", key, e);
+            LOG.error("event=commit-failed placement={}", key, e);
             return new SchedulingInput.WriteFailed(key, e.toString());
         }
     }
@@ -165,7 +165,7 @@ final class SchedulingEffectRunner implements AutoCloseable {
             };
         } catch (StoreException e) {
             LOG.warn(
-                    "event=removal_failed placement={} reason={} message=\"{}\"",
+                    "event=removal-failed placement={} reason={} message=\"{}\"",
                     deletion.key(),
                     e.reason(),
                     e.getMessage());
@@ -173,7 +173,7 @@ final class SchedulingEffectRunner implements AutoCloseable {
                     new SchedulingInput.WriteFailed(
                             deletion.key(), String.valueOf(e.getMessage())));
         } catch (RuntimeException e) {
-            LOG.error("event=removal_failed placement={}", deletion.key(), e);
+            LOG.error("event=removal-failed placement={}", deletion.key(), e);
             return Optional.of(new SchedulingInput.WriteFailed(deletion.key(), e.toString()));
         }
     }
@@ -185,12 +185,12 @@ final class SchedulingEffectRunner implements AutoCloseable {
                             Write.update(
                                     status.key(), status.content(), status.expectedRevision()));
             LOG.debug(
-                    "event=policy_status policy={} outcome={}",
+                    "event=policy-status policy={} outcome={}",
                     status.key(),
                     outcome.getClass().getSimpleName());
         } catch (StoreException e) {
             LOG.warn(
-                    "event=policy_status_failed policy={} message=\"{}\"",
+                    "event=policy-status-failed policy={} message=\"{}\"",
                     status.key(),
                     e.getMessage());
         }

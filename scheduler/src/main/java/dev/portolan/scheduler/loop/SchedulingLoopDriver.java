@@ -94,7 +94,7 @@ public final class SchedulingLoopDriver implements PlacementPreview, AutoCloseab
         // Dropping this wake-up is safe, because the loop checks the leadership before every step.
         leadership.onChange(() -> {
             if (!queue.offer(new Message.LeadershipChanged())) {
-                LOG.debug("event=leadership_nudge_dropped");
+                LOG.debug("event=leadership-nudge-dropped");
             }
         });
         thread.start();
@@ -132,7 +132,7 @@ public final class SchedulingLoopDriver implements PlacementPreview, AutoCloseab
         thread.interrupt();
         try {
             if (thread.isAlive() && !thread.join(CLOSE_TIMEOUT)) {
-                LOG.warn("event=placement_loop_lingers");
+                LOG.warn("event=placement-loop-lingers");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -149,11 +149,11 @@ public final class SchedulingLoopDriver implements PlacementPreview, AutoCloseab
                 return;
             } catch (StoreException e) {
                 LOG.info(
-                        "event=placement_loop_restarts reason={} message=\"{}\"",
+                        "event=placement-loop-restarts reason={} message=\"{}\"",
                         e.reason(),
                         e.getMessage());
             } catch (RuntimeException e) {
-                LOG.error("event=placement_loop_failed", e);
+                LOG.error("event=placement-loop-failed", e);
             }
             try {
                 Thread.sleep(BACKOFF);
@@ -176,7 +176,7 @@ public final class SchedulingLoopDriver implements PlacementPreview, AutoCloseab
         try (ResourceStore.Subscription subscription =
                 store.watch(List.of(), Namespace.NONE, revision, listener)) {
             LOG.debug(
-                    "event=placement_loop_starts revision={} objects={} watch={}",
+                    "event=placement-loop-starts revision={} objects={} watch={}",
                     revision,
                     objects.size(),
                     subscription);
@@ -297,7 +297,7 @@ public final class SchedulingLoopDriver implements PlacementPreview, AutoCloseab
     private void enqueueBlocking(Message message) {
         try {
             while (!closed && !queue.offer(message, BACKOFF.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("event=placement_loop_behind queue={}", QUEUE_CAPACITY);
+                LOG.warn("event=placement-loop-behind queue={}", QUEUE_CAPACITY);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

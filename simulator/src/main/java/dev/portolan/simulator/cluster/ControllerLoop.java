@@ -123,7 +123,7 @@ public final class ControllerLoop {
                 changed |= execute(effect);
             } catch (IOException e) {
                 LOG.error(
-                        "event=effect_failed member={} controller={} effect={}",
+                        "event=effect-failed member={} controller={} effect={}",
                         member,
                         controller.getClass().getSimpleName(),
                         effect,
@@ -159,7 +159,7 @@ public final class ControllerLoop {
             return store.write(write) instanceof WriteOutcome.Written;
         } catch (StoreException e) {
             if (e.reason() != StoreException.Reason.CLOSED) {
-                LOG.error("event=write_failed member={} key={}", member, write.key(), e);
+                LOG.error("event=write-failed member={} key={}", member, write.key(), e);
             }
             return false;
         }

@@ -97,14 +97,14 @@ public final class PodJournals implements AutoCloseable {
                 } catch (UncheckedIOException e) {
                     if (!failing) {
                         LOG.error(
-                                "event=journal_failed member={} claim={}", member, pod.claim(), e);
+                                "event=journal-failed member={} claim={}", member, pod.claim(), e);
                     }
                     failing = true;
                 }
                 Thread.sleep(pod.interval());
             }
         } catch (InterruptedException e) {
-            LOG.debug("event=journal_ended member={} claim={}", member, pod.claim());
+            LOG.debug("event=journal-ended member={} claim={}", member, pod.claim());
         }
     }
 

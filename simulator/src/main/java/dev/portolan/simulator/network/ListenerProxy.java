@@ -88,7 +88,7 @@ final class ListenerProxy {
             try {
                 listen();
             } catch (IOException e) {
-                LOG.error("event=proxy_reopen_failed cluster={} address={}", cluster, address, e);
+                LOG.error("event=proxy-reopen-failed cluster={} address={}", cluster, address, e);
             }
         }
         connections.forEach(ProxiedConnection::applyFaults);
@@ -121,7 +121,7 @@ final class ListenerProxy {
         try {
             socket.close();
         } catch (IOException e) {
-            LOG.warn("event=proxy_close_failed cluster={} address={}", cluster, address, e);
+            LOG.warn("event=proxy-close-failed cluster={} address={}", cluster, address, e);
         }
     }
 
@@ -131,7 +131,7 @@ final class ListenerProxy {
                 Socket client = socket.accept();
                 if (connections.size() >= MAX_CONNECTIONS) {
                     LOG.warn(
-                            "event=proxy_full cluster={} address={} limit={}",
+                            "event=proxy-full cluster={} address={} limit={}",
                             cluster,
                             address,
                             MAX_CONNECTIONS);
@@ -142,7 +142,7 @@ final class ListenerProxy {
             } catch (IOException e) {
                 if (!socket.isClosed()) {
                     LOG.warn(
-                            "event=proxy_accept_failed cluster={} address={}", cluster, address, e);
+                            "event=proxy-accept-failed cluster={} address={}", cluster, address, e);
                 }
             }
         }

@@ -77,7 +77,7 @@ final class ProxiedConnection {
         try (socket) {
             socket.setSoLinger(true, 0);
         } catch (IOException e) {
-            LOG.debug("event=link_reset_failed socket={}", socket, e);
+            LOG.debug("event=link-reset-failed socket={}", socket, e);
         }
     }
 
@@ -95,7 +95,7 @@ final class ProxiedConnection {
             startForwarding(client, toServer, server);
             startForwarding(server, toClient, client);
         } catch (IOException e) {
-            LOG.debug("event=link_backend_failed from={} to={} backend={}", from, to, backend, e);
+            LOG.debug("event=link-backend-failed from={} to={} backend={}", from, to, backend, e);
             reset();
         }
     }
@@ -151,7 +151,7 @@ final class ProxiedConnection {
 
     private void onFailure(Exception e) {
         if (!closed.get()) {
-            LOG.debug("event=link_broken from={} to={}", from, to, e);
+            LOG.debug("event=link-broken from={} to={}", from, to, e);
             reset();
         }
     }

@@ -100,7 +100,7 @@ public final class SimulatedNetwork implements AutoCloseable {
         }
         requireSite(a);
         requireSite(b);
-        LOG.info("event=network_round_trip a={} b={} millis={}", a, b, millis);
+        LOG.info("event=network-round-trip a={} b={} millis={}", a, b, millis);
         updateState(before -> before.withRoundTrip(a, b, millis));
     }
 
@@ -200,7 +200,7 @@ public final class SimulatedNetwork implements AutoCloseable {
     private void updateFaults(
             ClusterName cluster, String description, UnaryOperator<LinkFaults> fault) {
         requireSite(cluster);
-        LOG.info("event=network_fault cluster={} fault={}", cluster, description);
+        LOG.info("event=network-fault cluster={} fault={}", cluster, description);
         updateState(before -> before.withFaults(cluster, fault));
         proxies.forEach(ListenerProxy::applyFaults);
     }

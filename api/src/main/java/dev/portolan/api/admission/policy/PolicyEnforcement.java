@@ -175,7 +175,7 @@ public final class PolicyEnforcement {
         /** Records an error, and returns true unless the failure policy ignores it. */
         private boolean countsAsViolation(String error) {
             LOG.debug(
-                    "event=admission_policy_failed policy={} binding={} reason=\"{}\"",
+                    "event=admission-policy-failed policy={} binding={} reason=\"{}\"",
                     policy.name(),
                     binding.name(),
                     error);

@@ -235,7 +235,7 @@ public final class WebhookDispatcher {
                 elapsed);
         if (failureLog.tryAcquire()) {
             LOG.warn(
-                    "event=webhook_failed webhook={} ignored={} reason={}",
+                    "event=webhook-failed webhook={} ignored={} reason={}",
                     webhook.name(),
                     !webhook.failsClosed(),
                     TextNode.valueOf(failure.getMessage()));

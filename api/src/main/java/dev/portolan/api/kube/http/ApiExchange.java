@@ -101,7 +101,7 @@ final class ApiExchange {
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
-            LOG.error("event=response_failed path={}", request.path(), e);
+            LOG.error("event=response-failed path={}", request.path(), e);
             connection.abort();
         } finally {
             audit.completed(500); // Ignored if a response was already recorded.
@@ -210,7 +210,7 @@ final class ApiExchange {
                                         .filter(chunk -> chunk.length > 0));
             }
         } catch (ThrottledException e) {
-            LOG.debug("event=list_throttled reason=\"{}\"", e.getMessage());
+            LOG.debug("event=list-throttled reason=\"{}\"", e.getMessage());
         }
         if (open && list.chunks().hasNext()) {
             writer.abort();
@@ -285,7 +285,7 @@ final class ApiExchange {
                             .get(HANDSHAKE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.debug(
-                    "event=websocket_refused path={} reason=\"{}\"", request.path(), e.toString());
+                    "event=websocket-refused path={} reason=\"{}\"", request.path(), e.toString());
             send(ApiErrors.badRequest("the WebSocket handshake failed").status().toResponse());
             return;
         }
@@ -326,7 +326,7 @@ final class ApiExchange {
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
         } catch (ThrottledException e) {
-            LOG.debug("event=watch_throttled reason=\"{}\"", e.getMessage());
+            LOG.debug("event=watch-throttled reason=\"{}\"", e.getMessage());
         }
     }
 }

@@ -154,7 +154,7 @@ public final class ApiHttpHandler implements AutoCloseable {
         executor.shutdownNow();
         try {
             if (!executor.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("event=api_requests_linger");
+                LOG.warn("event=api-requests-linger");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

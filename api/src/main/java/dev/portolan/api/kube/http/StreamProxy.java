@@ -193,7 +193,7 @@ final class StreamProxy {
             }
             return true;
         } catch (MemberException | ThrottledException e) {
-            LOG.debug("event=stream_broken path={} reason=\"{}\"", request.path(), e.getMessage());
+            LOG.debug("event=stream-broken path={} reason=\"{}\"", request.path(), e.getMessage());
             return false;
         }
     }

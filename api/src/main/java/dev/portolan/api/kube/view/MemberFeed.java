@@ -98,7 +98,7 @@ final class MemberFeed {
                 Thread.sleep(backoff);
             }
         } catch (InterruptedException e) {
-            LOG.debug("event=view_feed_stopped member={} type={}", member, scope.type());
+            LOG.debug("event=view-feed-stopped member={} type={}", member, scope.type());
         } finally {
             firstAttempt.countDown();
             cache.retain(member, Set.of());
@@ -113,7 +113,7 @@ final class MemberFeed {
         } catch (MemberException e) {
             problem = Optional.of("member " + e.getMessage());
         } catch (RuntimeException e) {
-            LOG.warn("event=view_feed_failed member={} type={}", member, scope.type(), e);
+            LOG.warn("event=view-feed-failed member={} type={}", member, scope.type(), e);
             problem = Optional.of("member " + member + " sent an invalid object");
         }
         firstAttempt.countDown();

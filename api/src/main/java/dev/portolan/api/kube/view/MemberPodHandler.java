@@ -226,7 +226,7 @@ final class MemberPodHandler {
     private static void logAct(
             ResourceRequest request, String act, ClusterName member, ResourceKey pod) {
         LOG.info(
-                "event=member_pod_{} user=\"{}\" member={} pod={}/{}",
+                "event=member-pod-{} user=\"{}\" member={} pod={}/{}",
                 act,
                 request.request().caller().user(),
                 member,

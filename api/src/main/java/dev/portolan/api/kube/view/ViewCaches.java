@@ -204,7 +204,7 @@ final class ViewCaches implements AutoCloseable {
                 Thread.sleep(SWEEP_INTERVAL);
             } while (sweep());
         } catch (InterruptedException | StoreException e) {
-            LOG.warn("event=view_closed reason=\"{}\"", e.toString());
+            LOG.warn("event=view-closed reason=\"{}\"", e.toString());
             close();
         }
     }

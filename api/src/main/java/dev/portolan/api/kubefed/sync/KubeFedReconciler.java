@@ -133,7 +133,7 @@ public final class KubeFedReconciler {
         return switch (result.step()) {
             case UNCHANGED, REMOVED -> Outcome.DONE;
             case WRITTEN -> {
-                LOG.info("event=kubefed_translated object=\"{}\"", object.key());
+                LOG.info("event=kubefed-translated object=\"{}\"", object.key());
                 yield Outcome.WRITTEN;
             }
             case REFUSED -> refused(object, result.propagation().message());

@@ -75,7 +75,7 @@ final class LineProtocolServer implements Runnable {
                 Socket socket = listener.accept();
                 Thread.ofVirtual().start(() -> serve(socket));
             } catch (IOException e) {
-                LOG.error("event=accept_failed", e);
+                LOG.error("event=accept-failed", e);
                 return;
             }
         }
@@ -95,7 +95,7 @@ final class LineProtocolServer implements Runnable {
                 out.flush();
             }
         } catch (IOException e) {
-            LOG.debug("event=client_disconnected", e);
+            LOG.debug("event=client-disconnected", e);
         }
     }
 
@@ -130,7 +130,7 @@ final class LineProtocolServer implements Runnable {
                 default -> throw new IllegalArgumentException("unknown request: " + words[0]);
             };
         } catch (StoreException e) {
-            LOG.debug("event=request_failed request={}", words[0], e);
+            LOG.debug("event=request-failed request={}", words[0], e);
             return "failed " + e.reason();
         }
     }

@@ -93,7 +93,7 @@ public final class CatalogCacheFile implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             // Corrupt data can cause any exception. None is fatal, because the file is only a
             // cache.
-            LOG.warn("event=dns.state.unreadable file={} cause=\"{}\"", file, e.toString());
+            LOG.warn("event=dns-state-unreadable file={} cause=\"{}\"", file, e.toString());
             return Optional.empty();
         }
     }
@@ -118,7 +118,7 @@ public final class CatalogCacheFile implements AutoCloseable {
             Duration age = Duration.between(modifiedAt, now);
             return age.isNegative() ? Duration.ZERO : age;
         } catch (IOException e) {
-            LOG.debug("event=dns.state.age file={} cause=\"{}\"", file, e.toString());
+            LOG.debug("event=dns-state-age file={} cause=\"{}\"", file, e.toString());
             return Duration.ZERO;
         }
     }
@@ -138,7 +138,7 @@ public final class CatalogCacheFile implements AutoCloseable {
         try {
             Files.setLastModifiedTime(file, FileTime.from(now));
         } catch (IOException e) {
-            LOG.debug("event=dns.state.unmarked file={} cause=\"{}\"", file, e.toString());
+            LOG.debug("event=dns-state-unmarked file={} cause=\"{}\"", file, e.toString());
         }
     }
 
@@ -185,7 +185,7 @@ public final class CatalogCacheFile implements AutoCloseable {
                     StandardCopyOption.REPLACE_EXISTING);
             written = catalog;
         } catch (IOException | UncheckedIOException e) {
-            LOG.warn("event=dns.state.unwritten file={} cause=\"{}\"", file, e.toString());
+            LOG.warn("event=dns-state-unwritten file={} cause=\"{}\"", file, e.toString());
         }
     }
 
@@ -220,7 +220,7 @@ public final class CatalogCacheFile implements AutoCloseable {
         changed.release();
         try {
             if (!writerThread.join(CLOSE_TIMEOUT)) {
-                LOG.warn("event=dns.state.unwritten file={} cause=\"timed out\"", file);
+                LOG.warn("event=dns-state-unwritten file={} cause=\"timed out\"", file);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

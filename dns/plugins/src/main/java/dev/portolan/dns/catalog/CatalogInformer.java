@@ -104,7 +104,7 @@ public final class CatalogInformer implements CatalogSource, AutoCloseable {
             confirmedAtNanos = System.nanoTime() - age.toNanos();
             stale = true; // until the first confirmation
             current = cached.get();
-            log.info("event=dns.catalog.from-disk revision={} age={}", revision(), age);
+            log.info("event=dns-catalog-from-disk revision={} age={}", revision(), age);
         }
     }
 
@@ -159,7 +159,7 @@ public final class CatalogInformer implements CatalogSource, AutoCloseable {
                 }
             }
         } catch (InterruptedException e) {
-            log.debug("event=dns.catalog.confirmations-ended");
+            log.debug("event=dns-catalog-confirmations-ended");
         }
     }
 
@@ -173,9 +173,9 @@ public final class CatalogInformer implements CatalogSource, AutoCloseable {
             source.cacheFile().ifPresent(cacheFile -> cacheFile.confirm(clock.instant()));
         }
         if (!upToDate && !stale) {
-            log.warn("event=dns.catalog.stale revision={}", revision());
+            log.warn("event=dns-catalog-stale revision={}", revision());
         } else if (upToDate && stale) {
-            log.info("event=dns.catalog.confirmed revision={}", revision());
+            log.info("event=dns-catalog-confirmed revision={}", revision());
         }
         stale = !upToDate;
     }
@@ -192,18 +192,18 @@ public final class CatalogInformer implements CatalogSource, AutoCloseable {
                 if (current == null && e.reason() == StoreException.Reason.UNAVAILABLE) {
                     // A new node receives its state shortly, so poll without growing the backoff.
                     if (!loggedWaiting) {
-                        log.info("event=dns.catalog.awaited detail=\"{}\"", e.getMessage());
+                        log.info("event=dns-catalog-awaited detail=\"{}\"", e.getMessage());
                     }
                     loggedWaiting = true;
                     backoff = Duration.ZERO;
                 } else {
                     log.warn(
-                            "event=dns.catalog.interrupted reason={} detail=\"{}\"",
+                            "event=dns-catalog-interrupted reason={} detail=\"{}\"",
                             e.reason(),
                             e.getMessage());
                 }
             } catch (RuntimeException e) {
-                log.error("event=dns.catalog.failed revision={}", revision(), e);
+                log.error("event=dns-catalog-failed revision={}", revision(), e);
             } catch (InterruptedException e) {
                 return;
             }
@@ -226,7 +226,7 @@ public final class CatalogInformer implements CatalogSource, AutoCloseable {
         initial.objects().forEach(session::put);
         if (revision().isAfter(initial.revision())) {
             log.warn(
-                    "event=dns.catalog.older revision={} known={} detail=\"keeping the current"
+                    "event=dns-catalog-older revision={} known={} detail=\"keeping the current"
                             + " catalog until the source catches up\"",
                     initial.revision(),
                     revision());
@@ -252,7 +252,7 @@ public final class CatalogInformer implements CatalogSource, AutoCloseable {
         }
         long millis = Math.max(0, Duration.between(clock.instant(), nextStep.get()).toMillis() + 1);
         if (!changed.tryAcquire(millis, TimeUnit.MILLISECONDS)) {
-            log.debug("event=dns.catalog.step at={}", nextStep.get());
+            log.debug("event=dns-catalog-step at={}", nextStep.get());
         }
     }
 
@@ -263,7 +263,7 @@ public final class CatalogInformer implements CatalogSource, AutoCloseable {
             source.cacheFile().ifPresent(cacheFile -> cacheFile.scheduleWrite(catalog));
             if (previous == null) {
                 log.info(
-                        "event=dns.catalog.ready revision={} services={}",
+                        "event=dns-catalog-ready revision={} services={}",
                         catalog.revision(),
                         catalog.size());
             }
@@ -336,7 +336,7 @@ public final class CatalogInformer implements CatalogSource, AutoCloseable {
                 change.run();
             } catch (RuntimeException e) {
                 log.warn(
-                        "event=dns.catalog.unreadable object={} detail={}",
+                        "event=dns-catalog-unreadable object={} detail={}",
                         object.key(),
                         e.getMessage());
             } finally {

@@ -72,7 +72,7 @@ record ClusterZoneTransfer(ClusterDnsSettings settings, ClusterIndex index, Doma
     }
 
     private static void logOmitted(Service service, String reason) {
-        log.warn("event=dns.transfer.service-omitted service={} detail={}", service.name(), reason);
+        log.warn("event=dns-transfer-service-omitted service={} detail={}", service.name(), reason);
     }
 
     private List<ResourceRecord> recordsOf(Service service) {

@@ -92,7 +92,7 @@ public final class GlobalNameStatusController implements AutoCloseable {
                     reconcile();
                 }
             } catch (RuntimeException e) {
-                LOG.warn("event=dns.name-status.failed", e);
+                LOG.warn("event=dns-name-status-failed", e);
             }
             try {
                 Thread.sleep(INTERVAL);
@@ -134,7 +134,7 @@ public final class GlobalNameStatusController implements AutoCloseable {
             store.write(Write.update(object.key(), desired, object.revision()));
         } catch (StoreException e) {
             LOG.warn(
-                    "event=dns.name-status.unwritten object={} reason={}",
+                    "event=dns-name-status-unwritten object={} reason={}",
                     object.key(),
                     e.reason());
         }

@@ -56,7 +56,7 @@ final class ImportLoader {
             if (!isPattern(pattern)) {
                 throw new ImportException("File to import not found: " + importPath);
             }
-            log.warn("event=corefile.import.empty pattern={}", importPath);
+            log.warn("event=corefile-import-empty pattern={}", importPath);
         }
         List<CorefileToken> tokens = new ArrayList<>();
         for (Path match : matches) {

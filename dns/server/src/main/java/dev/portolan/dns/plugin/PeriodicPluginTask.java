@@ -41,7 +41,7 @@ public final class PeriodicPluginTask implements AutoCloseable {
         try {
             action.run();
         } catch (RuntimeException e) {
-            log.error("event=dns.task.failed task={}", name, e);
+            log.error("event=dns-task-failed task={}", name, e);
         }
     }
 

@@ -65,7 +65,7 @@ public final class WatchedFile<T> {
     public void reloadIfChanged() {
         try {
             if (!Files.isRegularFile(path)) {
-                log.debug("event=dns.file.missing path={}", path);
+                log.debug("event=dns-file-missing path={}", path);
                 return;
             }
             var attributes = Files.readAttributes(path, BasicFileAttributes.class);
@@ -75,7 +75,7 @@ public final class WatchedFile<T> {
                 modified = attributes.lastModifiedTime();
             }
         } catch (IOException | IllegalArgumentException e) {
-            log.warn("event=dns.file.unreadable path={} detail=\"{}\"", path, e.toString());
+            log.warn("event=dns-file-unreadable path={} detail=\"{}\"", path, e.toString());
         }
     }
 }

@@ -77,14 +77,14 @@ public final class CorefileReloader implements AutoCloseable {
             while (true) {
                 Optional<ReloadSchedule> reload = server.context().reloadSchedule();
                 if (reload.isEmpty()) {
-                    log.info("event=dns.reload.off path={}", path);
+                    log.info("event=dns-reload-off path={}", path);
                     return;
                 }
                 Thread.sleep(nextDelay(reload.get()));
                 reloadIfChanged();
             }
         } catch (InterruptedException e) {
-            log.debug("event=dns.reload.stopped path={}", path);
+            log.debug("event=dns-reload-stopped path={}", path);
         }
     }
 
@@ -103,14 +103,14 @@ public final class CorefileReloader implements AutoCloseable {
             if (!digest.equals(lastDigest)) {
                 lastDigest = digest;
                 server.reload(corefile);
-                log.info("event=dns.reloaded path={}", path);
+                log.info("event=dns-reloaded path={}", path);
             }
         } catch (CorefileException | IOException e) {
             failures.increment();
-            log.error("event=dns.reload.failed path={} detail=\"{}\"", path, e.getMessage());
+            log.error("event=dns-reload-failed path={} detail=\"{}\"", path, e.getMessage());
         } catch (RuntimeException e) {
             failures.increment();
-            log.error("event=dns.reload.failed path={}", path, e);
+            log.error("event=dns-reload-failed path={}", path, e);
         }
     }
 }

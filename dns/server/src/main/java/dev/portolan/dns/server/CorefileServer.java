@@ -198,7 +198,7 @@ public final class CorefileServer implements AutoCloseable {
             try {
                 task.close();
             } catch (Exception e) {
-                log.warn("event=dns.task.close-failed", e);
+                log.warn("event=dns-task-close-failed", e);
             }
         }
     }

@@ -214,7 +214,7 @@ final class HttpListener implements DnsListener {
             server.updateSSLOptions(options)
                     .onFailure(e ->
                             log.error(
-                                    "event=dns.tls.renewal-failed address={} detail=\"{}\"",
+                                    "event=dns-tls-renewal-failed address={} detail=\"{}\"",
                                     address,
                                     e.toString()));
         }
@@ -226,7 +226,7 @@ final class HttpListener implements DnsListener {
         boolean accepted = connections.tryAdd(connection, current.maxConnections());
         connection.closeHandler(closed -> connections.remove(connection));
         connection.exceptionHandler(
-                e -> log.debug("event=dns.http.closed detail={}", e.toString()));
+                e -> log.debug("event=dns-http-closed detail={}", e.toString()));
         if (!accepted) {
             connection.close();
         } else if (connection.protocolVersion() == HttpVersion.HTTP_2) {

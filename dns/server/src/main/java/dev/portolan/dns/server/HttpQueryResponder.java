@@ -144,7 +144,7 @@ final class HttpQueryResponder {
                     : new Result.Message(
                             Buffer.buffer(length).appendBytes(encoder.buffer(), 0, length), reply);
         } catch (RuntimeException e) {
-            log.error("event=dns.http.encode-failed", e);
+            log.error("event=dns-http-encode-failed", e);
             return new Result.NoResponse();
         } finally {
             encoders.release(encoder);

@@ -73,7 +73,7 @@ final class ListenerSet implements AutoCloseable {
         added.forEach((address, opened) -> {
             opened.listener().start();
             log.info(
-                    "event=dns.listening address={} bound={}",
+                    "event=dns-listening address={} bound={}",
                     address,
                     opened.listener().address());
         });
@@ -110,7 +110,7 @@ final class ListenerSet implements AutoCloseable {
         try {
             opened.listener().close();
         } catch (IOException e) {
-            log.warn("event=dns.close-failed address={} detail={}", address, e.toString());
+            log.warn("event=dns-close-failed address={} detail={}", address, e.toString());
         }
     }
 

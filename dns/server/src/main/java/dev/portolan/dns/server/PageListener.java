@@ -70,7 +70,7 @@ final class PageListener implements AutoCloseable {
                 connections.execute(() -> answer(connection));
             } catch (IOException e) {
                 if (!socket.isClosed()) {
-                    LOG.warn("event=dns.page.accept-failed reason=\"{}\"", e.toString());
+                    LOG.warn("event=dns-page-accept-failed reason=\"{}\"", e.toString());
                     LockSupport.parkNanos(ACCEPT_BACKOFF.toNanos());
                 }
             }
@@ -97,7 +97,7 @@ final class PageListener implements AutoCloseable {
             connection.shutdownOutput();
             var _ = input.readNBytes(MAX_HEAD_BYTES);
         } catch (IOException e) {
-            LOG.debug("event=dns.page.connection-lost reason=\"{}\"", e.toString());
+            LOG.debug("event=dns-page-connection-lost reason=\"{}\"", e.toString());
         }
     }
 

@@ -177,7 +177,7 @@ final class PluginChain {
             throw e;
         } catch (RuntimeException | StackOverflowError e) {
             log.error(
-                    "event=dns.plugin.failed server={} name={} type={}",
+                    "event=dns-plugin-failed server={} name={} type={}",
                     request.server(),
                     request.query().name(),
                     request.query().type(),

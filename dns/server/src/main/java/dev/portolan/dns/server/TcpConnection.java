@@ -148,10 +148,10 @@ final class TcpConnection {
                 updateInterestOps();
             }
         } catch (IOException e) {
-            log.debug("event=dns.tcp.closed client={} detail={}", client, e.toString());
+            log.debug("event=dns-tcp-closed client={} detail={}", client, e.toString());
             close();
         } catch (RuntimeException e) {
-            log.warn("event=dns.tcp.failed client={}", client, e);
+            log.warn("event=dns-tcp-failed client={}", client, e);
             close();
         }
     }
@@ -219,7 +219,7 @@ final class TcpConnection {
                 writer.send(message);
             }
         } catch (IOException e) {
-            log.debug("event=dns.tcp.unsent client={} detail={}", client, e.toString());
+            log.debug("event=dns-tcp-unsent client={} detail={}", client, e.toString());
             close();
         }
     }
@@ -292,7 +292,7 @@ final class TcpConnection {
         try (channel) {
             stream.shutdown();
         } catch (IOException e) {
-            log.debug("event=dns.tcp.close-failed client={} detail={}", client, e.toString());
+            log.debug("event=dns-tcp-close-failed client={} detail={}", client, e.toString());
         }
         writer.abort();
         shared.openConnections().decrementAndGet();

@@ -155,7 +155,7 @@ final class TcpEventLoop implements Executor {
                         key -> run((Runnable) key.attachment()),
                         connections.isEmpty() ? 0 : TIMEOUT_CHECK_INTERVAL.toMillis());
             } catch (IOException e) {
-                log.error("event=dns.tcp.failed thread={} detail={}", thread.getName(), e);
+                log.error("event=dns-tcp-failed thread={} detail={}", thread.getName(), e);
             }
             runTasks();
             checkTimeouts();
@@ -172,7 +172,7 @@ final class TcpEventLoop implements Executor {
         try {
             task.run();
         } catch (RuntimeException | StackOverflowError e) {
-            log.error("event=dns.tcp.failed thread={}", thread.getName(), e);
+            log.error("event=dns-tcp-failed thread={}", thread.getName(), e);
         }
     }
 

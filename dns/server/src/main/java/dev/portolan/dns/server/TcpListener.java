@@ -148,7 +148,7 @@ final class TcpListener implements DnsListener {
             }
         } catch (IOException e) {
             if (server.isOpen()) {
-                log.warn("event=dns.tcp.accept-failed address={} detail={}", address, e.toString());
+                log.warn("event=dns-tcp-accept-failed address={} detail={}", address, e.toString());
                 // Back off: the cause, such as a lack of file descriptors, does not go away
                 // immediately.
                 LockSupport.parkNanos(ACCEPT_BACKOFF.toNanos());
@@ -167,7 +167,7 @@ final class TcpListener implements DnsListener {
             TcpConnection.serve(
                     client, openStream(client, loop, currentOptions), currentOptions, shared, loop);
         } catch (IOException e) {
-            log.debug("event=dns.tcp.closed detail={}", e.toString());
+            log.debug("event=dns-tcp-closed detail={}", e.toString());
             discard(client);
         } catch (RuntimeException e) {
             discard(client);
@@ -179,7 +179,7 @@ final class TcpListener implements DnsListener {
         try {
             client.close();
         } catch (IOException e) {
-            log.debug("event=dns.tcp.close-failed detail={}", e.toString());
+            log.debug("event=dns-tcp-close-failed detail={}", e.toString());
         }
     }
 

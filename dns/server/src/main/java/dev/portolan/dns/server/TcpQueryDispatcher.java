@@ -150,7 +150,7 @@ final class TcpQueryDispatcher {
                 }
             } catch (IOException e) {
                 // The last write may have been partial, so nothing can follow it.
-                log.debug("event=dns.tcp.unsent client={} detail={}", client, e.toString());
+                log.debug("event=dns-tcp-unsent client={} detail={}", client, e.toString());
                 loop.execute(connection::close);
             } finally {
                 responder.endWait(client);

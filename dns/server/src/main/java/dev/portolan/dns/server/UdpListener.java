@@ -87,10 +87,10 @@ final class UdpListener implements AutoCloseable {
                 thread.join(WAKE_INTERVAL);
             }
             if (!waiting.drain(deadlineNanos - System.nanoTime())) {
-                log.info("event=dns.udp.unanswered address={}", address());
+                log.info("event=dns-udp-unanswered address={}", address());
             }
         } catch (IOException e) {
-            log.warn("event=dns.close-failed address={} detail={}", address(), e.toString());
+            log.warn("event=dns-close-failed address={} detail={}", address(), e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -114,7 +114,7 @@ final class UdpListener implements AutoCloseable {
             serve(true, encoder);
         }
         while (serve(false, encoder)) {
-            log.trace("event=dns.udp.last-answers address={}", address());
+            log.trace("event=dns-udp-last-answers address={}", address());
         }
     }
 
@@ -130,7 +130,7 @@ final class UdpListener implements AutoCloseable {
             return count > 0;
         } catch (IOException e) {
             if (!closed) {
-                log.warn("event=dns.udp.failed address={} detail={}", address(), e.toString());
+                log.warn("event=dns-udp-failed address={} detail={}", address(), e.toString());
             }
             return false;
         }
@@ -164,7 +164,7 @@ final class UdpListener implements AutoCloseable {
                 socket.reply(index, encoder.buffer(), responseLength);
             }
         } catch (RuntimeException | StackOverflowError e) {
-            log.warn("event=dns.udp.failed address={}", address(), e);
+            log.warn("event=dns-udp-failed address={}", address(), e);
         }
     }
 
@@ -251,7 +251,7 @@ final class UdpListener implements AutoCloseable {
                 }
             } catch (IOException e) {
                 if (!closed) {
-                    log.debug("event=dns.udp.unsent client={} detail={}", client, e.toString());
+                    log.debug("event=dns-udp-unsent client={} detail={}", client, e.toString());
                 }
             } finally {
                 waiting.release(client.getAddress());

@@ -191,7 +191,7 @@ final class BatchUdpSocket implements UdpSocket {
             try {
                 send(bytes, length, localAddress(index), sender(index));
             } catch (SocketException e) {
-                log.debug("event=dns.udp.unsent client={} detail={}", sender(index), e.toString());
+                log.debug("event=dns-udp-unsent client={} detail={}", sender(index), e.toString());
             }
             return;
         }
@@ -225,7 +225,7 @@ final class BatchUdpSocket implements UdpSocket {
                 result = sendFragmented(callState, unsent);
             }
             if (result < 0 && Libc.errno(callState) != Libc.EINTR) {
-                log.debug("event=dns.udp.unsent detail={}", Libc.strerror(Libc.errno(callState)));
+                log.debug("event=dns-udp-unsent detail={}", Libc.strerror(Libc.errno(callState)));
                 sent++;
             }
             sent += Math.max(0, result);

@@ -118,7 +118,7 @@ record LinuxUdpDescriptor(
             setOption(allocator, callState, descriptor, level, option, 1);
             return true;
         } catch (SocketException e) {
-            log.warn("event=dns.udp.receivers-untold detail={}", e.toString());
+            log.warn("event=dns-udp-receivers-untold detail={}", e.toString());
             return false;
         }
     }
@@ -128,7 +128,7 @@ record LinuxUdpDescriptor(
         try {
             allowFragmentation(false);
         } catch (SocketException e) {
-            log.debug("event=dns.udp.pieces detail={}", e.toString());
+            log.debug("event=dns-udp-pieces detail={}", e.toString());
         }
     }
 

@@ -86,7 +86,7 @@ final class NioUdpSocket implements UdpSocket {
         try {
             send(bytes, length, localAddress(index), sender);
         } catch (SocketException e) {
-            log.debug("event=dns.udp.unsent client={} detail={}", sender, e.toString());
+            log.debug("event=dns-udp-unsent client={} detail={}", sender, e.toString());
         }
     }
 

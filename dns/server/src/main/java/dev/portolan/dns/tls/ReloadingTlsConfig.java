@@ -98,10 +98,10 @@ public final class ReloadingTlsConfig {
             if (!fileTimes.equals(loadedFileTimes)) {
                 credentials = loadCredentials();
                 loadedFileTimes = fileTimes;
-                log.info("event=dns.tls.renewed certificate={}", files.getFirst());
+                log.info("event=dns-tls-renewed certificate={}", files.getFirst());
             }
         } catch (IOException e) {
-            log.error("event=dns.tls.renewal-failed detail=\"{}\"", e.getMessage());
+            log.error("event=dns-tls-renewal-failed detail=\"{}\"", e.getMessage());
         }
         checkedAtNanos = System.nanoTime();
     }

@@ -41,7 +41,7 @@ record TlsEngineFactory(
             throws IOException {
         if (!OpenSsl.isAvailable()) {
             log.info(
-                    "event=dns.tls.engine library=jdk detail=\"{}\"",
+                    "event=dns-tls-engine library=jdk detail=\"{}\"",
                     OpenSsl.unavailabilityCause().toString());
             return new TlsEngineFactory(credentials, clientAuth, Optional.empty());
         }

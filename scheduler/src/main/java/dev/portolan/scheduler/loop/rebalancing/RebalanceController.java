@@ -71,7 +71,7 @@ public final class RebalanceController implements AutoCloseable {
         this.skipped =
                 new SkippedObjectReporter(
                         events,
-                        (key, cause) -> LOG.warn("event=set_aside object=\"{}\"", key, cause));
+                        (key, cause) -> LOG.warn("event=set-aside object=\"{}\"", key, cause));
         this.planner = planner;
         this.clock = clock;
         this.thread = Thread.ofVirtual().name("rebalance").unstarted(this::run);
@@ -95,7 +95,7 @@ public final class RebalanceController implements AutoCloseable {
         thread.interrupt();
         try {
             if (!thread.join(CLOSE_TIMEOUT)) {
-                LOG.warn("event=rebalance_lingers");
+                LOG.warn("event=rebalance-lingers");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -109,9 +109,9 @@ public final class RebalanceController implements AutoCloseable {
                 try {
                     leadership.leaderTerm().ifPresent(this::reconcileAll);
                 } catch (StoreException e) {
-                    LOG.info("event=rebalance_later message=\"{}\"", e.getMessage());
+                    LOG.info("event=rebalance-later message=\"{}\"", e.getMessage());
                 } catch (RuntimeException e) {
-                    LOG.error("event=rebalance_failed", e);
+                    LOG.error("event=rebalance-failed", e);
                 }
             }
         } catch (InterruptedException e) {

@@ -113,6 +113,6 @@ final class HedgedRenewals implements AutoCloseable {
 
     /** Logs at debug level, because the follower reports the outage. */
     private static void report(EtcdException failure) {
-        LOG.debug("event=etcd_hedged_renewal_failed cause=\"{}\"", failure.reason());
+        LOG.debug("event=etcd-hedged-renewal-failed cause=\"{}\"", failure.reason());
     }
 }

@@ -49,7 +49,7 @@ final class KnownNodeKey {
             }
         } catch (EtcdException e) {
             LOG.warn(
-                    "event=etcd_leave_failed cause=\"{}\" effect=\"upgrades and key rotations wait"
+                    "event=etcd-leave-failed cause=\"{}\" effect=\"upgrades and key rotations wait"
                             + " for this node for {} minutes\"",
                     e.reason(),
                     TIME_TO_LIVE.toMinutes());

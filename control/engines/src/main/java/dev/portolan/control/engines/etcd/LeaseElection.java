@@ -142,14 +142,14 @@ final class LeaseElection implements AutoCloseable {
             registered.complete(true);
             // The follower reports a lost connection.
             if (!closed && etcd.isOpen() && warnings.tryAcquire()) {
-                LOG.warn("event=etcd_lease_failed cause=\"{}\"", e.reason());
+                LOG.warn("event=etcd-lease-failed cause=\"{}\"", e.reason());
             }
         }
     }
 
     private void step(EtcdConnection etcd) {
         if (!lease.renew(etcd)) {
-            LOG.warn("event=etcd_lease_expired node={}", options.self().node());
+            LOG.warn("event=etcd-lease-expired node={}", options.self().node());
             setWonElection(Optional.empty());
         }
         LeasedKeys current = LeasedKeys.read(etcd, keys);

@@ -125,7 +125,7 @@ final class LogFollower implements AutoCloseable {
                         });
                 publish(etcd);
                 LOG.info(
-                        "event=etcd_connected endpoint={} index={}",
+                        "event=etcd-connected endpoint={} index={}",
                         etcd.endpoint(),
                         session.position().index());
                 return;
@@ -147,7 +147,7 @@ final class LogFollower implements AutoCloseable {
     private void reportOutage(EtcdException cause) {
         session.setOutage(cause.reason());
         if (!closed && warnings.tryAcquire()) {
-            LOG.warn("event=etcd_unavailable cause=\"{}\"", cause.reason());
+            LOG.warn("event=etcd-unavailable cause=\"{}\"", cause.reason());
         }
     }
 }

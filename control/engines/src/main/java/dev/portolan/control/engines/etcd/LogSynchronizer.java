@@ -144,7 +144,7 @@ final class LogSynchronizer {
         stateMachine.install(loaded.state());
         replica = new Replica(origin.history().get(), loaded.cursor());
         LOG.info(
-                "event=etcd_state_loaded index={} revision={}",
+                "event=etcd-state-loaded index={} revision={}",
                 position().index(),
                 loaded.state().revision());
         return Optional.of(loaded.readRevision());
@@ -199,7 +199,7 @@ final class LogSynchronizer {
                         .put(keys.origin(), EtcdValue.toJson(EtcdOrigin.measure(etcd, keys)));
         if (new StoredLog(etcd, keys).append(end, entry, newHistory).isPresent()) {
             LOG.warn(
-                    "event=etcd_restored last_write={} effect=\"later writes are lost; revisions"
+                    "event=etcd-restored last_write={} effect=\"later writes are lost; revisions"
                             + " and terms jump ahead\"",
                     end.time());
         }

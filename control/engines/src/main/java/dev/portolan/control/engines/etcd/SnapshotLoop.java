@@ -77,7 +77,7 @@ final class SnapshotLoop implements AutoCloseable {
                     new StoredLog(session.connection(), keys)
                             .append(position, entry, new EtcdTransaction());
         } catch (EtcdException e) {
-            LOG.warn("event=etcd_snapshot_failed cause=\"{}\"", e.reason());
+            LOG.warn("event=etcd-snapshot-failed cause=\"{}\"", e.reason());
         }
     }
 
@@ -108,7 +108,7 @@ final class SnapshotLoop implements AutoCloseable {
             }
         } catch (EtcdException e) {
             if (!closed) {
-                LOG.warn("event=etcd_snapshot_failed cause=\"{}\"", e.reason());
+                LOG.warn("event=etcd-snapshot-failed cause=\"{}\"", e.reason());
             }
         }
     }
@@ -134,7 +134,7 @@ final class SnapshotLoop implements AutoCloseable {
         if (revision.isPresent()) {
             boolean compacted = compactIfDedicated(etcd, revision.getAsLong());
             LOG.info(
-                    "event=etcd_snapshot index={} revision={} etcd_compacted={}",
+                    "event=etcd-snapshot index={} revision={} etcd_compacted={}",
                     position.index(),
                     candidate.state().revision(),
                     compacted);

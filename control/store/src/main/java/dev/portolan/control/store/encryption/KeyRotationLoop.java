@@ -95,7 +95,7 @@ public final class KeyRotationLoop implements AutoCloseable {
                 return;
             } catch (RuntimeException e) {
                 if (!closed && !e.toString().equals(lastFailure)) {
-                    LOG.warn("event=key_rotation_failed node={} reason=\"{}\"", self, e.toString());
+                    LOG.warn("event=key-rotation-failed node={} reason=\"{}\"", self, e.toString());
                 }
                 lastFailure = e.toString();
             }
@@ -197,7 +197,7 @@ public final class KeyRotationLoop implements AutoCloseable {
             }
         }
         if (rewritten > 0) {
-            LOG.info("event=secrets_reencrypted key={} count={}", active, rewritten);
+            LOG.info("event=secrets-reencrypted key={} count={}", active, rewritten);
         }
         if (failure != null) {
             throw failure;

@@ -54,7 +54,7 @@ final class ZoneDirectory {
                 loader.loadOrWarn();
             } else {
                 log.warn(
-                        "event=dns.zone.duplicate zone={} file={} other={}",
+                        "event=dns-zone-duplicate zone={} file={} other={}",
                         zone.get(),
                         file,
                         duplicate.file());
@@ -68,7 +68,7 @@ final class ZoneDirectory {
         try (Stream<Path> paths = Files.walk(directory)) {
             return paths.filter(Files::isRegularFile).sorted().toList();
         } catch (IOException | UncheckedIOException e) {
-            log.warn("event=dns.auto.unreadable directory={} detail={}", directory, e.toString());
+            log.warn("event=dns-auto-unreadable directory={} detail={}", directory, e.toString());
             return zones.values().stream().map(ZoneFileLoader::file).toList();
         }
     }

@@ -91,7 +91,7 @@ public final class AutopathSetup implements PluginSetup {
             return SearchPath.withRoot(SearchPath.read(HOST_RESOLV_CONF));
         } catch (IOException | IllegalArgumentException e) {
             log.warn(
-                    "event=dns.autopath.no-search-path file={} reason=\"{}\"",
+                    "event=dns-autopath-no-search-path file={} reason=\"{}\"",
                     HOST_RESOLV_CONF,
                     e.getMessage());
             return List.of(DomainName.ROOT);

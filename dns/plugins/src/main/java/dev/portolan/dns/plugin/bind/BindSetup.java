@@ -51,7 +51,7 @@ public final class BindSetup implements PluginSetup {
         }
         if (addresses.isEmpty()) {
             log.warn(
-                    "event=dns.bind.nowhere line={} detail=\"no address is left to listen on\"",
+                    "event=dns-bind-nowhere line={} detail=\"no address is left to listen on\"",
                     input.directives().getFirst().name().line());
         }
         input.context().bind(addresses.stream().distinct().toList());

@@ -257,7 +257,7 @@ final class CachePlugin implements Plugin, CacheHitCounter {
                 fresh = refresh(backgroundLookup, entry);
             } catch (RuntimeException e) {
                 log.warn(
-                        "event=dns.cache.refresh-failed name={}", backgroundLookup.key().name(), e);
+                        "event=dns-cache-refresh-failed name={}", backgroundLookup.key().name(), e);
             } finally {
                 refreshPermits.release();
                 whenDone.accept(fresh);

@@ -91,7 +91,7 @@ final class DnstapSender implements AutoCloseable {
             } while (!closing);
         } catch (InterruptedException e) {
             log.debug(
-                    "event=dns.dnstap.unsent to={} exchanges={}",
+                    "event=dns-dnstap-unsent to={} exchanges={}",
                     settings.collector(),
                     queue.size());
         }
@@ -107,7 +107,7 @@ final class DnstapSender implements AutoCloseable {
             try (Closeable socket = connection.socket()) {
                 FrameStreamWriter stream = handshakeWithTimeout(connection, socket);
                 isReachable = true;
-                log.info("event=dns.dnstap.connected to={}", settings.collector());
+                log.info("event=dns-dnstap-connected to={}", settings.collector());
                 send(stream);
                 stream.finish();
             }
@@ -116,7 +116,7 @@ final class DnstapSender implements AutoCloseable {
             batch.clear();
             if (isReachable && !closing) {
                 log.warn(
-                        "event=dns.dnstap.unreachable to={} detail=\"{}\"",
+                        "event=dns-dnstap-unreachable to={} detail=\"{}\"",
                         settings.collector(),
                         e.toString());
             }
@@ -144,7 +144,7 @@ final class DnstapSender implements AutoCloseable {
             Thread.sleep(CONNECT_TIMEOUT);
             closeQuietly(socket);
         } catch (InterruptedException e) {
-            log.trace("event=dns.dnstap.watchdog-cancelled");
+            log.trace("event=dns-dnstap-watchdog-cancelled");
         }
     }
 
@@ -152,7 +152,7 @@ final class DnstapSender implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException e) {
-            log.debug("event=dns.dnstap.close-failed detail={}", e.toString());
+            log.debug("event=dns-dnstap-close-failed detail={}", e.toString());
         }
     }
 
@@ -183,7 +183,7 @@ final class DnstapSender implements AutoCloseable {
                 && System.nanoTime() - lastDropLogNanos > DROP_LOG_INTERVAL.toNanos()) {
             lastDropLogNanos = System.nanoTime();
             log.warn(
-                    "event=dns.dnstap.dropped to={} exchanges={}",
+                    "event=dns-dnstap-dropped to={} exchanges={}",
                     settings.collector(),
                     dropped.getAndSet(0));
         }

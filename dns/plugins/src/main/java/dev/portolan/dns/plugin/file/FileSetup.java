@@ -115,7 +115,7 @@ public final class FileSetup implements PluginSetup {
             if (!reloadEnabled) {
                 throw DirectiveArguments.error(token, "no such file: " + loader.file());
             }
-            log.warn("event=dns.zone.missing zone={} file={}", loader.origin(), loader.file());
+            log.warn("event=dns-zone-missing zone={} file={}", loader.origin(), loader.file());
         } catch (IOException e) {
             throw DirectiveArguments.error(token, String.valueOf(e.getMessage()));
         }

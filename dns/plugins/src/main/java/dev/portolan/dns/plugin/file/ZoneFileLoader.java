@@ -76,7 +76,7 @@ public final class ZoneFileLoader {
         loadedMtime = Optional.of(mtime);
         zone = Optional.of(next);
         log.info(
-                "event=dns.zone.loaded zone={} file={} serial={} records={}",
+                "event=dns-zone-loaded zone={} file={} serial={} records={}",
                 origin,
                 file,
                 next.timers().serial(),
@@ -90,7 +90,7 @@ public final class ZoneFileLoader {
             load();
         } catch (IOException e) {
             log.warn(
-                    "event=dns.zone.unreadable zone={} file={} detail={}",
+                    "event=dns-zone-unreadable zone={} file={} detail={}",
                     origin,
                     file,
                     e.toString());

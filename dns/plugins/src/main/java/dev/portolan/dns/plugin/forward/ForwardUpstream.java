@@ -157,7 +157,7 @@ final class ForwardUpstream implements AutoCloseable {
             } catch (EOFException | SocketException e) {
                 // The upstream may have closed the idle connection. Retry without counting a
                 // failure.
-                log.trace("event=dns.forward.closed-by-upstream to={}", address, e);
+                log.trace("event=dns-forward-closed-by-upstream to={}", address, e);
             }
         }
     }

@@ -101,7 +101,7 @@ final class UpstreamConnectionPool implements AutoCloseable {
         try {
             pooled.connection().close();
         } catch (IOException e) {
-            log.debug("event=dns.forward.close-failed detail={}", e.toString());
+            log.debug("event=dns-forward-close-failed detail={}", e.toString());
         }
     }
 

@@ -194,7 +194,7 @@ final class ZoneForwarder {
                 upstreams.forEach(ForwardUpstream::closeExpired);
             }
         } catch (InterruptedException e) {
-            log.debug("event=dns.forward.ended zone={}", settings.names().from());
+            log.debug("event=dns-forward-ended zone={}", settings.names().from());
         }
     }
 }

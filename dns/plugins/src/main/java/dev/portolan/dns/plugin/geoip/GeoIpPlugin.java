@@ -73,7 +73,7 @@ final class GeoIpPlugin implements Plugin {
             try {
                 return database.find(address);
             } catch (IOException | IllegalArgumentException e) {
-                log.debug("event=dns.geoip.failed address={} detail={}", address, e.toString());
+                log.debug("event=dns-geoip-failed address={} detail={}", address, e.toString());
                 return Map.of();
             }
         }

@@ -208,7 +208,7 @@ final class GlobalNamePlugin implements Plugin {
         Optional<String> country = request.metadata().get(COUNTRY_LABEL);
         if (country.isEmpty() && !warnedAboutMissingGeoIp.getAndSet(true)) {
             log.warn(
-                    "event=dns.globalname.geoip-missing name={} detail=\"the Geo strategy needs the"
+                    "event=dns-globalname-geoip-missing name={} detail=\"the Geo strategy needs the"
                             + " metadata and geoip plugins in the server block\"",
                     spec.hostname());
         }

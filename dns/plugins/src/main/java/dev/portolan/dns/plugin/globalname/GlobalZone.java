@@ -266,7 +266,7 @@ final class GlobalZone {
                 records.addAll(DnsEndpointParser.parse(endpoint));
             } catch (IllegalArgumentException e) {
                 // The object's status reports this to its author.
-                LOG.debug("event=dns.record.unreadable name={}", endpoint.dnsName(), e);
+                LOG.debug("event=dns-record-unreadable name={}", endpoint.dnsName(), e);
             }
         }
         Map<Integer, Long> ttls =

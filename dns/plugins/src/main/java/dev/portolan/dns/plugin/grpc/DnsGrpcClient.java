@@ -148,7 +148,7 @@ final class DnsGrpcClient implements AutoCloseable {
                         .toCompletableFuture()
                         .get(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
             } catch (ExecutionException | TimeoutException e) {
-                log.warn("event=dns.grpc.close-failed", e);
+                log.warn("event=dns-grpc-close-failed", e);
             }
         }
     }

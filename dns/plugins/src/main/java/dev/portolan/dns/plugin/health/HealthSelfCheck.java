@@ -74,7 +74,7 @@ final class HealthSelfCheck {
                 duration.record(Duration.ofNanos(System.nanoTime() - startNanos));
             }
         } catch (InterruptedException e) {
-            log.debug("event=dns.health.check-ended url={}", endpoint);
+            log.debug("event=dns-health-check-ended url={}", endpoint);
         }
     }
 
@@ -88,7 +88,7 @@ final class HealthSelfCheck {
                 return true;
             }
         } catch (IOException e) {
-            log.warn("event=dns.health.check-failed url={} detail={}", endpoint, e.toString());
+            log.warn("event=dns-health-check-failed url={} detail={}", endpoint, e.toString());
             return false;
         }
     }

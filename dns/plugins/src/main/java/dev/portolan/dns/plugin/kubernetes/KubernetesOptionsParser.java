@@ -95,7 +95,7 @@ final class KubernetesOptionsParser {
                 apiServerUrl = Optional.of(args.getFirst());
                 if (args.size() > 1) {
                     log.warn(
-                            "event=dns.kubernetes.extra-endpoints-ignored used={}",
+                            "event=dns-kubernetes-extra-endpoints-ignored used={}",
                             args.getFirst());
                 }
             }
@@ -200,7 +200,7 @@ final class KubernetesOptionsParser {
             throw directive.error("zonal needs endpoints: it cannot be used with noendpoints");
         }
         if (kubeconfig.isPresent() && apiServerUrl.isPresent()) {
-            log.warn("event=dns.kubernetes.endpoint-ignored reason=kubeconfig");
+            log.warn("event=dns-kubernetes-endpoint-ignored reason=kubeconfig");
         }
         for (DomainName zone : clusterSetZones) {
             if (!zones.contains(zone)) {

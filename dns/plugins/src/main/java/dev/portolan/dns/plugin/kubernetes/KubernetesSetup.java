@@ -77,7 +77,7 @@ public final class KubernetesSetup implements PluginSetup {
         try {
             if (!updater.awaitSynced(startupTimeout)) {
                 log.warn(
-                        "event=dns.kubernetes.not-synced waitedMs={} access={}",
+                        "event=dns-kubernetes-not-synced waitedMs={} access={}",
                         startupTimeout.toMillis(),
                         request.access());
             }

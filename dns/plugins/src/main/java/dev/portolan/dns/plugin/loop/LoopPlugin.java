@@ -114,7 +114,7 @@ final class LoopPlugin implements Plugin {
             }
             probingDone = true;
         } catch (InterruptedException e) {
-            log.debug("event=dns.loop.stopped zone={}", zone);
+            log.debug("event=dns-loop-stopped zone={}", zone);
         }
     }
 }

@@ -77,7 +77,7 @@ record ClusterSetZoneBuilder(
             addService(service, records);
         } catch (IllegalArgumentException e) {
             LOG.warn(
-                    "event=dns.transfer.service-omitted service={} detail={}",
+                    "event=dns-transfer-service-omitted service={} detail={}",
                     service.name(),
                     e.getMessage());
             records.subList(sizeBefore, records.size()).clear();

@@ -48,7 +48,7 @@ record ReverseZoneResolver(
                                 ptrTarget(ptrTarget)));
             } catch (IllegalArgumentException e) {
                 // One overlong name must not hide the other names of the address.
-                log.debug("event=dns.ptr.name-omitted detail={}", e.getMessage());
+                log.debug("event=dns-ptr-name-omitted detail={}", e.getMessage());
             }
         }
         return answers.isEmpty() ? replies.noData(query, zone) : replies.answer(answers, List.of());

@@ -33,7 +33,7 @@ public final class RootSetup implements PluginSetup {
             try {
                 Path directory = Path.of(path);
                 if (!Files.isDirectory(directory)) {
-                    log.warn("event=dns.root.missing folder={}", directory);
+                    log.warn("event=dns-root-missing folder={}", directory);
                 }
                 input.context().setRoot(directory);
             } catch (InvalidPathException e) {

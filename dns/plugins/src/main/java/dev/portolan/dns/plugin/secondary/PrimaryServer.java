@@ -79,7 +79,7 @@ interface PrimaryServer {
                     return transferIncrementally(zone, previous.get());
                 } catch (IOException e) {
                     log.info(
-                            "event=dns.zone.changes-unusable zone={} primary={} detail={}",
+                            "event=dns-zone-changes-unusable zone={} primary={} detail={}",
                             zone,
                             address,
                             e.toString());

@@ -80,7 +80,7 @@ final class SecondaryZone {
                 return toDelay(current.timers().refresh());
             } catch (IOException | RuntimeException e) {
                 log.warn(
-                        "event=dns.zone.not-copied zone={} primary={} detail={}",
+                        "event=dns-zone-not-copied zone={} primary={} detail={}",
                         origin,
                         primary.address(),
                         e.toString());
@@ -105,7 +105,7 @@ final class SecondaryZone {
         }
         Zone next = primary.transfer(origin, previous.map(LoadedZone::zone));
         log.info(
-                "event=dns.zone.copied zone={} primary={} serial={} records={}",
+                "event=dns-zone-copied zone={} primary={} serial={} records={}",
                 origin,
                 primary.address(),
                 next.timers().serial(),

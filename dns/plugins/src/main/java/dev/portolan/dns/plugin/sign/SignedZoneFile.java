@@ -68,14 +68,14 @@ record SignedZoneFile(
             if (reason.isPresent()) {
                 sign();
                 log.info(
-                        "event=dns.sign.signed zone={} file={} reason=\"{}\"",
+                        "event=dns-sign-signed zone={} file={} reason=\"{}\"",
                         zone,
                         target,
                         reason.get());
             }
         } catch (IOException | IllegalArgumentException | DNSSEC.DNSSECException e) {
             log.error(
-                    "event=dns.sign.failed zone={} file={} detail={}", zone, source, e.toString());
+                    "event=dns-sign-failed zone={} file={} detail={}", zone, source, e.toString());
         }
     }
 

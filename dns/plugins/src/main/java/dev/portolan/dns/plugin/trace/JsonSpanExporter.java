@@ -61,7 +61,7 @@ final class JsonSpanExporter implements SpanExporter {
 
     private CompletableResultCode recordResult(boolean succeeded, String detail) {
         if (lastExportSucceeded.getAndSet(succeeded) && !succeeded) {
-            log.warn("event=trace.unsent to={} detail=\"{}\"", url, detail);
+            log.warn("event=trace-unsent to={} detail=\"{}\"", url, detail);
         }
         return succeeded ? CompletableResultCode.ofSuccess() : CompletableResultCode.ofFailure();
     }

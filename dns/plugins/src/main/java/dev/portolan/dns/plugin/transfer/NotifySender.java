@@ -76,7 +76,7 @@ final class NotifySender {
                 int code = send(target, rule).getRcode();
                 if (code == Rcode.NOERROR) {
                     log.debug(
-                            "event=dns.notify.sent zone={} server={}",
+                            "event=dns-notify-sent zone={} server={}",
                             target.zone(),
                             target.server());
                     return;
@@ -96,7 +96,7 @@ final class NotifySender {
             }
         }
         log.warn(
-                "event=dns.notify.failed zone={} server={} detail={}",
+                "event=dns-notify-failed zone={} server={} detail={}",
                 target.zone(),
                 target.server(),
                 lastError);

@@ -84,7 +84,7 @@ public final class TsigSetup implements PluginSetup {
             keys.put(DomainName.parse(name), Base64.getDecoder().decode(secret));
         } catch (IllegalArgumentException e) {
             log.warn(
-                    "event=dns.tsig.unusable-secret file={} line={} key={}",
+                    "event=dns-tsig-unusable-secret file={} line={} key={}",
                     line.name().file(),
                     line.name().line(),
                     name);
