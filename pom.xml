@@ -6,7 +6,7 @@
 
   <groupId>dev.portolan</groupId>
   <artifactId>portolan</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
 
   <name>Portolan</name>
@@ -45,6 +45,9 @@
   </modules>
 
   <properties>
+    <!-- Portolan's version. After a change, regenerate its copies: see Release in CONTRIBUTING.md. -->
+    <revision>0.1.0-SNAPSHOT</revision>
+
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Makes the jars reproducible. -->

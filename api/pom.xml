@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.portolan</groupId>
     <artifactId>portolan</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>portolan-api</artifactId>
@@ -195,6 +195,16 @@
         <version>1.7.1</version>
       </extension>
     </extensions>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <!-- The version, for PortolanVersion. -->
+        <directory>src/main/resources-filtered</directory>
+        <filtering>true</filtering>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.xolstice.maven.plugins</groupId>

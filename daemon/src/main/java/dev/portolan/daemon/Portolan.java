@@ -51,7 +51,7 @@ import java.util.List;
                         + " clusters.",
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
-        version = "portolan 0.1.0")
+        versionProvider = VersionProvider.class)
 public final class Portolan {
     private static final int MIN_CARRIER_THREADS = 8;
 

@@ -53,12 +53,8 @@ class ReleaseFilesIT {
         assertThat(ROOT.resolve("CHANGELOG.md")).content().contains("\n## " + version + " ");
         assertThat(ROOT.resolve("pom.xml"))
                 .content()
-                .containsPattern(
-                        "<artifactId>portolan</artifactId>\\s+<version>"
-                                + version
-                                + "(-SNAPSHOT)?<");
-        assertThat(portolan("join", "--help"))
-                .containsIgnoringWhitespaces("localhost/portolan:" + version + ")");
+                .containsPattern("<revision>" + version + "(-SNAPSHOT)?<");
+        assertThat(portolan("join", "--version")).isEqualTo(portolan("--version"));
         for (String chart : new String[] {"portolan", "portolan-agent"}) {
             assertThat(ROOT.resolve("deploy/helm/" + chart + "/Chart.yaml"))
                     .content()

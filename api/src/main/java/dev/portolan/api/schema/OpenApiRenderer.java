@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.hash.Hashing;
 
 import dev.portolan.api.schema.OpenApiDocuments.RenderedDocument;
+import dev.portolan.api.version.PortolanVersion;
 import dev.portolan.model.resource.Json;
 
 import java.util.ArrayDeque;
@@ -70,7 +71,9 @@ final class OpenApiRenderer {
         }
         ObjectNode document = JsonNodeFactory.instance.objectNode();
         document.put("openapi", "3.0.0");
-        document.putObject("info").put("title", "Portolan").put("version", "v0.1.0");
+        document.putObject("info")
+                .put("title", "Portolan")
+                .put("version", "v" + PortolanVersion.CURRENT);
         document.set("paths", paths);
         ObjectNode componentSchemas = document.putObject("components").putObject("schemas");
         schemas.forEach(componentSchemas::set);

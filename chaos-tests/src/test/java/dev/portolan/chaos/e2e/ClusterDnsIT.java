@@ -60,7 +60,7 @@ class ClusterDnsIT {
 
         setCorefile(corefile);
         cluster.run("patch", DEPLOYMENT, "--patch-file", PATCH.toString());
-        awaitRollout("localhost/portolan:0.1.0");
+        awaitRollout(LabFederation.IMAGE);
         Map<String, List<String>> actual = askAll();
         expected.forEach((question, response) ->
                 assertThat(actual.get(question)).as(question).isEqualTo(response));

@@ -58,7 +58,7 @@ class HelmChartsIT {
                 "images",
                 "tag",
                 "--force",
-                "localhost/portolan:0.1.0",
+                LabFederation.IMAGE,
                 NEXT_IMAGE);
         for (String member : List.of("beta", "gamma")) {
             if (lab.control().run("get", "memberclusters", "-o=name").contains(member)) {
@@ -133,7 +133,8 @@ class HelmChartsIT {
             release.upgrade(UPGRADED, join).success();
             for (String pod : List.of("portolan-1", "portolan-2")) {
                 eventually(() ->
-                        assertThat(release.host().run("logs", pod)).contains("event=awaiting-cluster"));
+                        assertThat(release.host().run("logs", pod))
+                                .contains("event=awaiting-cluster"));
                 release.portolan(
                         "nodes",
                         "add",

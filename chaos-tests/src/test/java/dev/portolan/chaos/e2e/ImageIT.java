@@ -38,12 +38,12 @@ class ImageIT {
               volumes: [{name: resolver, configMap: {name: resolver}}]
               containers:
               - name: daemon
-                image: localhost/portolan:0.1.0
+                image: $IMAGE
                 args: [daemon]
                 readinessProbe: {httpGet: {scheme: HTTPS, port: 8443, path: /readyz}, periodSeconds: 1, timeoutSeconds: 5}
                 securityContext: &restricted {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
               - name: resolver
-                image: localhost/portolan:0.1.0
+                image: $IMAGE
                 args: [dns, --corefile, /etc/portolan/Corefile]
                 volumeMounts: [{name: resolver, mountPath: /etc/portolan}]
                 securityContext: *restricted
@@ -53,7 +53,7 @@ class ImageIT {
     void theResolverForwardsToTheDaemon(LabFederation federation) {
         LabKubectl alpha = federation.member("alpha").in("image");
         try {
-            alpha.apply(MANIFESTS);
+            alpha.apply(MANIFESTS.replace("$IMAGE", LabFederation.IMAGE));
             CommandResult ready =
                     alpha.attempt("wait", "--for=condition=Ready", "pod/portolan", "--timeout=90s");
             String log = alpha.run("logs", "portolan", "--all-containers");

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.api.version.PortolanVersion;
 import dev.portolan.model.cluster.AgentStatus;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.fixture.LabLayout;
@@ -35,6 +36,9 @@ final class LabFederation implements AutoCloseable {
 
     /** The repository root. Tests run in their module's directory. */
     static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+
+    /** The image that {@code deploy/build-image} builds and the lab loads into the members. */
+    static final String IMAGE = "localhost/portolan:" + PortolanVersion.CURRENT;
 
     /** Settings that declare a member lost sooner than the defaults, to keep the tests short. */
     private static final List<String> SETTINGS =

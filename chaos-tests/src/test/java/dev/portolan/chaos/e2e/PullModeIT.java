@@ -25,7 +25,7 @@ class PullModeIT {
 
     @AfterEach
     void returnToPushMode() {
-        federation.join("beta", "--mode=push", "--image=localhost/portolan:0.1.0").success();
+        federation.join("beta", "--mode=push", "--image=" + LabFederation.IMAGE).success();
         federation.awaitHealthy();
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.portolan.api.version.PortolanVersion;
 import dev.portolan.model.fixture.ExternalPrograms;
 
 import org.junit.jupiter.api.Test;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -67,6 +69,24 @@ class RepositoryTest {
     private static final Pattern MISSPELLED_LOG_EVENT =
             Pattern.compile("\\bevent=(?!NAME\\b)[a-z0-9{}-]*([A-Z_]|\\.[\\w{\"])");
 
+    /** The files that Helm and kubectl read from a checkout, which therefore repeat the version. */
+    private static final List<String> VERSION_COPIES =
+            List.of(
+                    "deploy/cluster-dns/patch.yaml",
+                    "deploy/helm/portolan/Chart.yaml",
+                    "deploy/helm/portolan-agent/Chart.yaml",
+                    "deploy/helm/portolan-agent/values.yaml");
+
+    /** A line with the version in one of those files. The group is the text before the version. */
+    private static final Pattern VERSION_COPY =
+            Pattern.compile("(?m)^(version: |appVersion: | *image: localhost/portolan:).*$");
+
+    /** The files that record past versions, or list the versions of other projects. */
+    private static final Pattern VERSION_RECORD =
+            Pattern.compile(
+                    "CHANGELOG\\.md|benchmarks/results/.*|console/package(-lock)?\\.json"
+                            + "|console/src/main/resources/.*");
+
     @Test
     void containsNoBuildMachinePaths() throws Exception {
         assertThat(violatingLines(line -> BUILD_MACHINE_PATH.matcher(line).find())).isEmpty();
@@ -91,7 +111,44 @@ class RepositoryTest {
 
     @Test
     void logEventNamesAreLowercaseWordsJoinedByHyphens() throws Exception {
-        assertThat(violatingLines(MISSPELLED_LOG_EVENT.asPredicate()::test)).isEmpty();
+        assertThat(violatingLines(line -> MISSPELLED_LOG_EVENT.matcher(line).find())).isEmpty();
+    }
+
+    /** With {@code -Dportolan.update=true}, rewrites the copies first. */
+    @Test
+    void copiesOfTheVersionAreCurrent() throws IOException {
+        for (String name : VERSION_COPIES) {
+            Path file = ROOT.resolve(name);
+            String current =
+                    VERSION_COPY
+                            .matcher(Files.readString(file))
+                            .replaceAll(line -> line.group(1) + PortolanVersion.CURRENT);
+            if (Boolean.getBoolean("portolan.update")) {
+                Files.writeString(file, current);
+            }
+            assertThat(current).as(name).containsPattern(VERSION_COPY);
+            assertThat(file)
+                    .as("to regenerate %s, run this test with -Dportolan.update=true", name)
+                    .hasContent(current);
+        }
+    }
+
+    @Test
+    void onlyTheRootPomSetsTheVersion() throws Exception {
+        // Does not match a part of a longer version or of an IP address.
+        Pattern version =
+                Pattern.compile(
+                        "(?<![\\d.])" + Pattern.quote(PortolanVersion.CURRENT) + "(?!\\.?\\d)");
+
+        assertThat(
+                        violatingLines(
+                                name ->
+                                        !VERSION_COPIES.contains(name)
+                                                && !VERSION_RECORD.matcher(name).matches(),
+                                line -> version.matcher(line).find()))
+                .singleElement()
+                .asString()
+                .matches("pom\\.xml:\\d+: <revision>.*");
     }
 
     @Test
@@ -195,15 +252,20 @@ class RepositoryTest {
         boolean isViolatedBy(String line);
     }
 
-    /**
-     * Returns {@code file:number: line} for each line of a tracked text file that violates the
-     * rule.
-     */
     private static List<String> violatingLines(LineRule rule) throws Exception {
+        return violatingLines(name -> true, rule);
+    }
+
+    /**
+     * Returns {@code file:number: line} for each line that violates the rule, in the tracked text
+     * files whose names are selected.
+     */
+    private static List<String> violatingLines(Predicate<String> selected, LineRule rule)
+            throws Exception {
         var violations = new ArrayList<String>();
         for (String name : trackedFiles()) {
             Path file = ROOT.resolve(name);
-            if (!Files.isRegularFile(file)) {
+            if (!selected.test(name) || !Files.isRegularFile(file)) {
                 continue;
             }
             byte[] content = Files.readAllBytes(file);

@@ -1,5 +1,6 @@
 package dev.portolan.daemon.join;
 
+import dev.portolan.api.version.PortolanVersion;
 import dev.portolan.model.cluster.ConnectionMode;
 
 import picocli.CommandLine.Option;
@@ -12,7 +13,7 @@ import java.util.Optional;
 
 /** The options of {@code portolan join}. An absent option keeps its value from an earlier join. */
 public final class JoinOptions {
-    static final String DEFAULT_IMAGE = "localhost/portolan:0.1.0";
+    static final String DEFAULT_IMAGE = "localhost/portolan:" + PortolanVersion.CURRENT;
 
     @Option(
             names = "--mode",
@@ -25,7 +26,8 @@ public final class JoinOptions {
     @Option(
             names = "--image",
             paramLabel = "IMAGE",
-            description = "The agent's image (default: " + DEFAULT_IMAGE + ").")
+            description =
+                    "The agent's image (default: localhost/portolan:VERSION, as in --version).")
     Optional<String> image = Optional.empty();
 
     @Option(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.api.schema.MemberCrds;
+import dev.portolan.api.version.PortolanVersion;
 import dev.portolan.daemon.client.KubectlApply;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ConnectionMode;
@@ -71,6 +72,8 @@ class AgentChartIT {
 
     @Test
     void defaultImageIsThatOfJoin() {
+        assertThat(JoinOptions.DEFAULT_IMAGE)
+                .isEqualTo("localhost/portolan:" + PortolanVersion.CURRENT);
         assertThat(CHART.template("{member: a, federation: f, controlNodes: ['https://c:8443']}"))
                 .contains("image: " + JoinOptions.DEFAULT_IMAGE);
     }

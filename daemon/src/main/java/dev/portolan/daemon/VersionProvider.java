@@ -1,0 +1,13 @@
+package dev.portolan.daemon;
+
+import dev.portolan.api.version.PortolanVersion;
+
+import picocli.CommandLine.IVersionProvider;
+
+/** Supplies the output of {@code --version}. The packaging scripts read its last word. */
+final class VersionProvider implements IVersionProvider {
+    @Override
+    public String[] getVersion() {
+        return new String[] {"portolan " + PortolanVersion.CURRENT};
+    }
+}
