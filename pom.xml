@@ -69,7 +69,7 @@
     <!-- JVMs that run a module's *IT classes in parallel. Modules whose tests mostly wait raise it. -->
     <portolan.it.forks>1</portolan.it.forks>
     <!-- The tiers of tests; see CONTRIBUTING.md. -->
-    <excludedGroups>slow,long</excludedGroups>
+    <excludedGroups>slow,lab,long</excludedGroups>
     <!-- The record of the tests' outcomes. With portolan.resume, a test that has passed there is left out. -->
     <portolan.outcomes.root>${maven.multiModuleProjectDirectory}/${portolan.target}/test-outcomes</portolan.outcomes.root>
     <portolan.resume>false</portolan.resume>

@@ -15,7 +15,8 @@
   <description>Whole-system simulation with seeds, real processes under faults, and the repository's own rules.</description>
 
   <properties>
-    <portolan.it.forks>2</portolan.it.forks>
+    <!-- The end-to-end tests share one lab, which lives from the first of them to the end of the JVM. They sort last. -->
+    <failsafe.runOrder>alphabetical</failsafe.runOrder>
   </properties>
 
   <dependencies>
@@ -167,27 +168,4 @@
       </plugin>
     </plugins>
   </build>
-  <profiles>
-    <profile>
-      <!-- Also runs the end-to-end tests, on the clusters of scripts/lab. -DexcludedGroups=long leaves out the long
-           ones; -Dportolan.e2e.kubeconfigs=A,B,C uses three clusters of your own. -->
-      <id>real-clusters</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <!-- The end-to-end tests share one lab. -->
-              <forkCount>1</forkCount>
-              <runOrder>alphabetical</runOrder>
-              <systemPropertyVariables>
-                <portolan.e2e>true</portolan.e2e>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

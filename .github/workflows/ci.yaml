@@ -1,4 +1,4 @@
-# Builds Portolan and runs its tests. The end-to-end tests are left to .ci/run, because the lab needs cgroup v1.
+# Builds Portolan and runs its tests. It leaves out the end-to-end tests, because the lab needs cgroup v1.
 name: CI
 
 on:
@@ -18,8 +18,6 @@ jobs:
       # The tests expect Debian 12's programs. Some mount file systems and create network namespaces.
       image: debian:12
       options: --privileged --init
-    env:
-      REQUIRE_TEST_PROGRAMS: "1"
     steps:
       - name: Install the build tools
         run: apt-get -qq update && apt-get -qq -y --no-install-recommends install bzip2 ca-certificates curl git maven
@@ -34,13 +32,13 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - name: Install the programs that tests run
-        run: scripts/ci-prerequisites
       - name: Test
-        run: mvn -B -ntp verify -Pfull -DexcludedGroups=long
+        run: .ci/run
+        env:
+          EXCLUDE: long,lab
       - name: Keep the test reports
         if: failure()
         uses: actions/upload-artifact@v4
         with:
           name: test-reports
-          path: "**/target/*-reports"
+          path: /tmp/portolan-ci.*/portolan/**/target/*-reports

@@ -56,7 +56,7 @@ jobs:
           gzip --no-name <"$image" >"target/release/portolan-${GITHUB_REF_NAME#v}-image-$ARCHITECTURE.tar.gz"
           echo "TARBALL=$tarball" >>"$GITHUB_ENV"
       - name: Test the tarball
-        run: mvn -B -ntp verify -Dquick -pl deploy -am -Dtest=none -Dit.test=TarballIT "-Dportolan.tarball=$TARBALL"
+        run: scripts/test deploy TarballIT "-Dportolan.tarball=$TARBALL"
       - uses: actions/upload-artifact@v4
         with:
           name: release-${{ matrix.architecture }}

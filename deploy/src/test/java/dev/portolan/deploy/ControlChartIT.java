@@ -28,7 +28,7 @@ import java.util.Map;
  * it on a real cluster.
  */
 class ControlChartIT {
-    private static final HelmChart CHART = HelmChart.named("portolan", "fleet");
+    private final HelmChart chart = HelmChart.named("portolan", "fleet");
     private static final String ETCD = "etcd: {endpoints: ['https://etcd.example.org:2379']}\n";
     private static final String EMBEDDED = "engine: embedded\n";
 
@@ -43,7 +43,7 @@ class ControlChartIT {
                 EMBEDDED + "replicas: 4\nembedded: {join: true}"
             })
     void podsGetValidSettingsArgumentsAndPorts(String values) {
-        CHART.lint(values);
+        chart.lint(values);
         List<Document> objects = render(values);
         PortolanConfig config = settings(objects);
         JsonNode pod = workload(objects).at("spec", "template", "spec");
@@ -181,11 +181,11 @@ class ControlChartIT {
 {engine: embedded, settings: {api: {listen: ':1'}}}         | settings.api.listen is set by the chart
 """)
     void rejectsInvalidValues(String values, String message) {
-        assertThatThrownBy(() -> CHART.template(values)).hasMessageContaining(message);
+        assertThatThrownBy(() -> chart.template(values)).hasMessageContaining(message);
     }
 
-    private static List<Document> render(String values) {
-        return KubectlApply.read("chart", CHART.template(values));
+    private List<Document> render(String values) {
+        return KubectlApply.read("chart", chart.template(values));
     }
 
     private static PortolanConfig settings(List<Document> objects) {

@@ -10,6 +10,7 @@ import dev.portolan.scheduler.filter.TaintFilter;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 import dev.portolan.scheduler.score.ClusterScorer;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -26,6 +27,7 @@ import java.util.Map;
  * <p>A failure reports its seed. {@code -Dportolan.seed=N} replays it, {@code -Dportolan.seeds=N}
  * runs seeds 1 to N, and {@code -Dportolan.first=M} resumes at M.
  */
+@Tag("seeded")
 final class SchedulerPropertiesTest {
     private static final Duration TIME_BUDGET = Duration.ofSeconds(12);
     private static final int MIN_SEEDS = 500;

@@ -1,7 +1,7 @@
 package dev.portolan.chaos.e2e;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -20,8 +20,5 @@ import java.lang.annotation.Target;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Isolated
 @ExtendWith(FederationExtension.class)
-@EnabledIfSystemProperty(
-        named = "portolan.e2e",
-        matches = "true",
-        disabledReason = "needs real clusters: mvn verify -Preal-clusters")
+@Tag("lab")
 @interface EndToEnd {}

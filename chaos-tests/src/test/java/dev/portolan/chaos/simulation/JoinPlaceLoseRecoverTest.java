@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.model.simulation.Seeds;
 import dev.portolan.scheduler.Scheduler;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
  * least 20. A failure reports its seed: {@code -Dportolan.seed=N} replays it, and {@code
  * -Dportolan.seeds=N} runs seeds 1 to N.
  */
+@Tag("seeded")
 final class JoinPlaceLoseRecoverTest {
     private static final Duration TIME_BUDGET = Duration.ofSeconds(20);
     private static final int MIN_SEEDS = 20;

@@ -10,8 +10,8 @@ import java.util.stream.StreamSupport;
 
 /**
  * The random seeds for one randomized test. By default they count up from 1 until both a minimum
- * count and a time budget are used up. {@code -Dportolan.seeds.minimum=true}, which {@code mvn
- * verify} sets outside the profile {@code full}, drops the time budget.
+ * count and a time budget are used up. {@code -Dportolan.seeds.minimum=true}, which every tier but
+ * {@code scripts/nightly} sets, drops the time budget. Tag a test with a budget {@code seeded}.
  *
  * <p>{@code -Dportolan.seed=N} replays one seed, {@code -Dportolan.seeds=N} runs the seeds up to N,
  * and {@code -Dportolan.first=N} starts at N to resume a long run. Can be iterated only once; not

@@ -14,6 +14,7 @@ import dev.portolan.model.policy.ReplicaRule.Division;
 import dev.portolan.model.simulation.Seeds;
 import dev.portolan.scheduler.Scheduler;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
@@ -25,6 +26,7 @@ import java.util.Random;
  * Scales random workloads whose pods differ in size between members, through the loop and the state
  * machine. The usage is recomputed from the sizes that the test chose, not from the Placements'.
  */
+@Tag("seeded")
 final class OverriddenDemandPropertiesTest {
     private static final int CLUSTERS = 3;
     private static final int WORKLOADS = 3;

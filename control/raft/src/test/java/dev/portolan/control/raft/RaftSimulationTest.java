@@ -27,6 +27,7 @@ class RaftSimulationTest {
     private static final int MAX_SEEDS_TO_DETECT = 2_000;
 
     @Test
+    @Tag("seeded")
     void invariantsHoldUnderRandomFaults() {
         Set<Class<?>> seen = new HashSet<>();
         Seeds.of(MIN_SEEDS, TIME_BUDGET)
