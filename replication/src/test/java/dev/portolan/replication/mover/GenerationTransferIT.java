@@ -42,6 +42,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -334,12 +335,25 @@ class GenerationTransferIT {
 
                 @Override
                 public void write(int b) throws IOException {
-                    if (position == closeOffset) {
+                    write(new byte[] {(byte) b}, 0, 1);
+                }
+
+                @Override
+                public void write(byte[] bytes, int offset, int length) throws IOException {
+                    int count = closeOffset < 0 ? length : Math.min(length, closeOffset - position);
+                    byte[] sent = Arrays.copyOfRange(bytes, offset, offset + count);
+                    if (flipOffset >= position && flipOffset < position + count) {
+                        sent[flipOffset - position] ^= 1;
+                    }
+                    out.write(sent);
+                    position += count;
+                    if (count < length) {
+                        // A plain close may reset the connection, which drops bytes in flight.
+                        socket.shutdownOutput();
+                        socket.getInputStream().readAllBytes();
                         socket.close();
                         throw new IOException("killed");
                     }
-                    out.write(position == flipOffset ? b ^ 1 : b);
-                    position++;
                 }
             };
         }
