@@ -3,11 +3,8 @@ package dev.portolan.api;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.access.DefaultRoles;
-import dev.portolan.api.access.RbacAuthorizer;
 import dev.portolan.api.kube.verb.UidGenerator;
 import dev.portolan.api.schema.KindRegistry;
-import dev.portolan.model.access.RbacRole;
-import dev.portolan.model.access.RbacRule;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
@@ -21,12 +18,8 @@ import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
 import dev.portolan.model.workload.DefaultServiceAccount;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,8 +32,6 @@ import java.util.random.RandomGenerator;
  * store is not accepting writes.
  */
 public final class SystemObjectInitializer {
-    private static final Logger LOG = LoggerFactory.getLogger(SystemObjectInitializer.class);
-
     /**
      * Setting this annotation to {@code false} protects manual changes to a default role from being
      * overwritten.
@@ -76,11 +67,7 @@ public final class SystemObjectInitializer {
      * Creates the default roles, and updates existing ones whose rules differ from this release's.
      */
     public void ensureRoles(KindRegistry kinds) {
-        Map<ResourceKey, ObjectNode> defaults = DefaultRoles.of(kinds);
-        if (store.get(DefaultRoles.UPGRADE_MARKER, ReadConsistency.LINEARIZABLE).isEmpty()) {
-            defaults.keySet().forEach(this::stopAggregationIfProtected);
-        }
-        for (Map.Entry<ResourceKey, ObjectNode> entry : defaults.entrySet()) {
+        for (Map.Entry<ResourceKey, ObjectNode> entry : DefaultRoles.of(kinds).entrySet()) {
             ResourceKey key = entry.getKey();
             ObjectNode object =
                     newObject(
@@ -116,36 +103,6 @@ public final class SystemObjectInitializer {
                 List.of(
                         Write.update(namespace.key(), namespace.content(), namespace.revision()),
                         Write.create(key, Document.wrap(account))));
-    }
-
-    /**
-     * Turns an earlier release's manually changed default role into a plain role with the same
-     * permissions. Aggregation would replace its rules by the built-in ones, and so undo a
-     * restriction.
-     */
-    private void stopAggregationIfProtected(ResourceKey key) {
-        store.get(key, ReadConsistency.LINEARIZABLE)
-                .filter(role -> isProtected(role) && role.content().has("aggregationRule"))
-                .ifPresent(this::stopAggregation);
-    }
-
-    private void stopAggregation(StoredObject role) {
-        List<RbacRule> rules = new ArrayList<>(RbacRole.read(role.content()).rules());
-        RbacAuthorizer.backedBy(store).ruleResolver().rulesOf(role.key()).ifPresent(rules::addAll);
-        Document plain =
-                role.content()
-                        .edit(root -> {
-                            root.set("rules", Json.array(rules));
-                            root.remove("aggregationRule");
-                        });
-        if (store.write(Write.update(role.key(), plain, role.revision()))
-                instanceof WriteOutcome.Written) {
-            LOG.warn(
-                    "event=role-aggregation-stopped name={} reason=\"autoupdate is false\"",
-                    role.key().name());
-        } else {
-            stopAggregationIfProtected(role.key());
-        }
     }
 
     private static boolean isProtected(StoredObject role) {

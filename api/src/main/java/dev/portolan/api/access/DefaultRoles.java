@@ -29,13 +29,6 @@ import java.util.stream.Stream;
  * portolan:approve} lets a user approve the waves of rollouts.
  */
 public final class DefaultRoles {
-    /**
-     * The first role that releases without garbage collection and role aggregation lack. Its
-     * creation marks the upgrade from such a release.
-     */
-    public static final ResourceKey UPGRADE_MARKER =
-            ResourceKey.of(ResourceType.CLUSTER_ROLES, "system:aggregate-to-view");
-
     private static final String AGGREGATE_LABEL_PREFIX = "rbac.authorization.k8s.io/aggregate-to-";
     private static final String READ = "get list watch";
     private static final String WRITE = "create update patch delete deletecollection";

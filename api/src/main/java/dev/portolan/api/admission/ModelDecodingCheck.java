@@ -75,7 +75,7 @@ final class ModelDecodingCheck implements AdmissionCheck {
 
     /**
      * Returns true for a metadata-only update of an object that is being deleted. Finalizers must
-     * be removable even from an object that was stored before a limit was introduced.
+     * be removable even from an object that the model rejects.
      */
     private static boolean isBeingFinalized(Input input) {
         return input.oldObject()

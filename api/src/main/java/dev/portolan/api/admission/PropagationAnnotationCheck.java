@@ -82,7 +82,7 @@ final class PropagationAnnotationCheck implements AdmissionCheck {
         try {
             return stored == null ? List.of() : StartAfter.read(stored);
         } catch (DocumentException e) {
-            return List.of(); // stored before this check existed; its own Placement reports it
+            return List.of(); // its own Placement reports the error
         }
     }
 }

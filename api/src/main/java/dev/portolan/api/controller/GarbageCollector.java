@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.cache.CacheBuilder;
 
-import dev.portolan.api.access.DefaultRoles;
 import dev.portolan.api.garbage.GarbageAction;
 import dev.portolan.api.garbage.GarbageRules;
 import dev.portolan.api.garbage.OwnerGraph;
@@ -140,7 +139,6 @@ final class GarbageCollector implements ObjectController, OwnerGraph {
                                 .or(() -> find(key, reference, ReadConsistency.LINEARIZABLE))
                                 .orElse(
                                         MEMBER_TYPES.contains(key.type())
-                                                        || predatesCollection(dependent)
                                                 ? OwnerState.UNKNOWN
                                                 : OwnerState.ABSENT))
                 .orElse(OwnerState.UNKNOWN);
@@ -157,16 +155,6 @@ final class GarbageCollector implements ObjectController, OwnerGraph {
                                 .reference()
                                 .resolve(served, dependent.key().namespace())
                                 .equals(Optional.of(owner.key()))));
-    }
-
-    /**
-     * Returns true for an object of an earlier release, which ignored owner references. Such an
-     * object may have been exported with them from another cluster, and may hold data.
-     */
-    private boolean predatesCollection(StoredObject object) {
-        return store.get(DefaultRoles.UPGRADE_MARKER, ReadConsistency.LOCAL)
-                .map(marker -> marker.created().isAfter(object.created()))
-                .orElse(true);
     }
 
     private Optional<OwnerState> find(
@@ -187,8 +175,7 @@ final class GarbageCollector implements ObjectController, OwnerGraph {
                         "not garbage collected: the control cluster does not store the kind of the"
                                 + " owner "
                                 + owner
-                                + ", a cluster-scoped object names a namespaced owner, or the owner"
-                                + " is missing and an earlier release stored the object");
+                                + ", or a cluster-scoped object names a namespaced owner");
                 yield false;
             }
             case GarbageAction.SetOwners(ArrayNode references) ->

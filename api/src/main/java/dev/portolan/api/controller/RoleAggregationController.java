@@ -2,7 +2,6 @@ package dev.portolan.api.controller;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.api.access.DefaultRoles;
 import dev.portolan.model.access.RuleResolver;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
@@ -47,10 +46,6 @@ record RoleAggregationController(ResourceStore store, RuleResolver resolver)
     /** Updates every aggregated role. A failure of one does not stop the others. */
     @Override
     public boolean reconcile(ResourceKey key) {
-        if (store.get(DefaultRoles.UPGRADE_MARKER, ReadConsistency.LOCAL).isEmpty()) {
-            // The upgrade has yet to read the roles' own rules. The marker's event starts a pass.
-            return true;
-        }
         boolean complete = true;
         for (StoredObject role :
                 store.list(ResourceType.CLUSTER_ROLES, Namespace.NONE, ReadConsistency.LOCAL)

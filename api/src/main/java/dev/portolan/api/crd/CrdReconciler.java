@@ -3,8 +3,6 @@ package dev.portolan.api.crd;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.StatusCause;
 import dev.portolan.api.schema.KindCatalog;
 import dev.portolan.api.schema.StoredCrd;
 import dev.portolan.model.resource.Document;
@@ -111,10 +109,6 @@ public final class CrdReconciler {
     }
 
     private boolean updateStatus(StoredCrd definition, CrdNames names) {
-        if (!definition.outline().has("status", "storedVersions") && definition.kinds().isEmpty()) {
-            return StoredCrd.hasCondition(definition.outline(), CrdStatus.INVALID)
-                    || adopt(definition);
-        }
         ObjectNode status =
                 CrdStatus.decide(
                         definition,
@@ -130,43 +124,6 @@ public final class CrdReconciler {
                                         stored.key(),
                                         stored.content().edit(root -> root.set("status", status)),
                                         stored.revision()));
-    }
-
-    /**
-     * Completes and validates a definition that an earlier release stored unchecked. The next pass
-     * establishes it if it is valid.
-     */
-    private boolean adopt(StoredCrd definition) {
-        var _ =
-                write(
-                        definition,
-                        stored ->
-                                Write.update(
-                                        stored.key(),
-                                        adopted(stored.content()),
-                                        stored.revision()));
-        return false;
-    }
-
-    private Document adopted(Document stored) {
-        String problem;
-        try {
-            Document complete =
-                    stored.edit(root -> {
-                        CrdDefaults.addTo(root);
-                        CrdDefaults.recordStorageVersion(root);
-                    });
-            List<StatusCause> causes = CrdValidator.validate(complete, Optional.empty()).causes();
-            if (causes.isEmpty()) {
-                return complete;
-            }
-            problem = causes.getFirst().field() + ": " + causes.getFirst().message();
-        } catch (ApiException e) {
-            problem = e.status().message();
-        }
-        LOG.warn("event=crd-invalid crd={} cause=\"{}\"", stored.name(), problem);
-        ObjectNode status = CrdStatus.ofInvalid(problem, clock.instant());
-        return stored.edit(root -> root.set("status", status));
     }
 
     private static boolean awaitsCleanup(StoredCrd definition) {

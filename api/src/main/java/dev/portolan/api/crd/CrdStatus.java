@@ -3,7 +3,6 @@ package dev.portolan.api.crd;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.schema.StoredCrd;
@@ -17,7 +16,7 @@ import java.util.Optional;
 /** The decision of a definition's status, with the reasons and messages of kube-apiserver. */
 final class CrdStatus {
     /** The condition of a stored definition that cannot be served. */
-    static final String INVALID = "NonStructuralSchema";
+    private static final String INVALID = "NonStructuralSchema";
 
     private final ObjectNode status;
     private final Instant now;
@@ -66,18 +65,6 @@ final class CrdStatus {
                     "InstanceDeletionInProgress",
                     "CustomResource deletion is in progress");
         }
-        return next.status;
-    }
-
-    /** Returns the status of a definition that fails validation. */
-    static ObjectNode ofInvalid(String problem, Instant now) {
-        CrdStatus next = new CrdStatus(MissingNode.getInstance(), now);
-        next.set(INVALID, true, "Violations", problem);
-        next.set(
-                "Established",
-                false,
-                "Invalid",
-                "the definition is invalid; correct it, or delete it");
         return next.status;
     }
 

@@ -37,9 +37,7 @@ public final class CrdValidator {
         CrdValidator validator = new CrdValidator(definition);
         // A spec that was accepted stays accepted, so that a finalizer can always be removed.
         Optional<Document> sameSpec =
-                old.filter(stored ->
-                        stored.has("status", "storedVersions")
-                                && stored.at("spec").equals(definition.at("spec")));
+                old.filter(stored -> stored.at("spec").equals(definition.at("spec")));
         if (sameSpec.isEmpty()) {
             validator.checkSpec();
             old.ifPresent(validator::checkImmutableFields);

@@ -53,7 +53,7 @@ record HistoryUpdate(Write workload, List<Write> removed, Optional<Write> added)
         Document next = after;
         for (StoredObject entry : newestFirst(before, entries.get())) {
             if (entry.key().equals(past.key())) {
-                // A node of an older release rolled back to this entry, and left it in the store.
+                // Users can write ReplicaSets and ControllerRevisions, so the name may be taken.
                 added = added.map(_ -> Write.update(past.key(), past.asPast(), entry.revision()));
             } else if (entry.key().equals(current.key())) {
                 removed.add(Write.delete(entry.key(), entry.revision()));

@@ -120,7 +120,7 @@ final class Field {
     }
 
     BigDecimal quantity() {
-        // Objects that an earlier release stored can have any text here.
+        // A stored object that bypassed validation can have any text here.
         return Quantity.canonical(text(), Quantity.NANO_SCALE)
                 .map(_ -> Quantity.parse(text()))
                 .orElse(BigDecimal.ZERO);

@@ -23,7 +23,7 @@ public final class KindValidator {
 
     /**
      * Validates an object whose values have the types of its schema. An update is not refused for
-     * an error that the stored object has too, so that objects from earlier releases stay editable.
+     * an error that the stored object has too, so that its finalizers can always be removed.
      *
      * @param served the new object, with its defaults
      * @param old the stored object, with its defaults; empty for a create

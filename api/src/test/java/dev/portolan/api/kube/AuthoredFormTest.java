@@ -137,7 +137,7 @@ class AuthoredFormTest {
     }
 
     @Test
-    void anInvalidObjectFromAnEarlierReleaseStaysEditable() {
+    void anUpdateIsRefusedOnlyForErrorsThatItIntroduces() {
         api.store()
                 .write(
                         Write.create(

@@ -144,31 +144,6 @@ class CrdLifecycleTest {
     }
 
     @Test
-    void checksDefinitionsThatAnEarlierReleaseStored() {
-        for (String definition :
-                List.of(
-                        crd("example.com", "brokens", "Broken", "{\"type\": \"text\"}"),
-                        crd("example.com", "widgets", "Widget", "{\"type\": \"string\"}"))) {
-            Document content = Document.parse(definition);
-            api.store()
-                    .write(
-                            Write.create(
-                                    ResourceKey.of(
-                                            ResourceType.CUSTOM_RESOURCE_DEFINITIONS,
-                                            content.name()),
-                                    content));
-        }
-
-        // Each write of a definition runs one pass.
-        define("example.com", "gadgets", "Gadget");
-        define("example.com", "gizmos", "Gizmo");
-
-        assertThat(api.get(WIDGETS).code()).isEqualTo(200);
-        assertThat(conditions("brokens.example.com"))
-                .containsExactly("NonStructuralSchema=Violations", "Established=Invalid");
-    }
-
-    @Test
     void refusesProtobufForACustomKind() {
         define("example.com", "widgets", "Widget");
 

@@ -36,6 +36,9 @@ import java.util.concurrent.TimeUnit;
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class ApplyBenchmark {
+    /** The name that the state machine gives to its first session, for the label node-1. */
+    private static final String SESSION = "node-1#1";
+
     private static final int VALUE_BYTES = 256;
 
     @Param({"2000", "100000"})
@@ -44,7 +47,8 @@ public class ApplyBenchmark {
     /** Two alternating updates per object, so that none is a no-op. */
     private final List<byte[]> commands = new ArrayList<>();
 
-    private FederationState state = FederationState.empty();
+    private FederationState state =
+            FederationState.empty().apply(new StoreCommand.OpenSession("node-1")).next();
     private long sequence;
 
     @Setup
@@ -70,7 +74,7 @@ public class ApplyBenchmark {
                 CommandCodec.decode(commands.get((int) (sequence % commands.size()))).command();
         sequence++;
         StateTransition stateTransition =
-                state.apply(new CommandRequest(new RequestId("node-1#1", sequence), command));
+                state.apply(new CommandRequest(new RequestId(SESSION, sequence), command));
         state = stateTransition.next();
         return stateTransition;
     }
@@ -78,7 +82,7 @@ public class ApplyBenchmark {
     private static byte[] encodeUpdate(ResourceKey key, Document value) {
         return CommandCodec.encode(
                 new CommandRequest(
-                        new RequestId("node-1#1", 1),
+                        new RequestId(SESSION, 1),
                         transact(new Write.Update(key, value, Optional.empty()))));
     }
 

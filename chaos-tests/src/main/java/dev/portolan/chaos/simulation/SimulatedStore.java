@@ -40,6 +40,7 @@ final class SimulatedStore {
     private final Consumer<Change> invariantCheck;
     private FederationState state =
             FederationState.empty(RetentionLimits.INITIAL.withHistoryChanges(HISTORY_CHANGES));
+    private final String session;
     private long sequence;
 
     /** A change of one object, and the state after the command that caused it. */
@@ -64,6 +65,9 @@ final class SimulatedStore {
         this.random = random;
         this.checkCapacity = checkCapacity;
         this.invariantCheck = invariantCheck;
+        StateTransition opened = state.apply(new StoreCommand.OpenSession("simulation"));
+        this.state = opened.next();
+        this.session = ((StoreResult.SessionOpened) opened.result()).client();
     }
 
     FederationState state() {
@@ -100,8 +104,7 @@ final class SimulatedStore {
     }
 
     private StoreResult apply(StoreCommand command) {
-        CommandRequest request =
-                new CommandRequest(new RequestId("simulation", ++sequence), command);
+        CommandRequest request = new CommandRequest(new RequestId(session, ++sequence), command);
         StoreResult result = apply(request);
         if (faultTrigger.fires(SimulatedFault.REQUESTS_REPEATED, REPEATED_ONE_IN)) {
             clock.scheduleAfter(Duration.ofMillis(random.nextInt(2_000)), () -> apply(request));

@@ -126,8 +126,7 @@ public final class InitCommand implements Callable<Integer> {
                         List.of(
                                 settings,
                                 AdminKubeconfig.path(config),
-                                ControlNodeLayout.of(config).directory(),
-                                config.node().dataDir().resolve(AccessTokens.ADMIN_TOKEN)));
+                                ControlNodeLayout.of(config).directory()));
         for (String name :
                 List.of("ca.crt", "ca.key", "secrets.keyset", AccessTokens.ADMIN_TOKEN)) {
             files.add(config.api().pki().resolve(name));

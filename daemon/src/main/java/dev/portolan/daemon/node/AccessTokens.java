@@ -17,7 +17,6 @@ import java.util.random.RandomGenerator;
 /**
  * The static bearer tokens that a control node accepts. They come from {@code api.tokens}. If that
  * setting is empty, the node uses one administrator token, {@code admin.token} in {@code api.pki}.
- * A file of that name in the data directory, where earlier versions created it, takes precedence.
  *
  * @param adminToken the administrator token; empty if {@code api.tokens} is set, or if {@code
  *     api.pki} is read-only and has none
@@ -43,8 +42,8 @@ public record AccessTokens(BearerTokens tokens, Optional<String> adminToken) {
         if (!identities.isEmpty()) {
             return new AccessTokens(new BearerTokens(identities), Optional.empty());
         }
-        Path file = adminTokenFile(config);
         Path pki = config.api().pki();
+        Path file = pki.resolve(ADMIN_TOKEN);
         if (!Files.exists(file) && Files.exists(pki) && !Files.isWritable(pki)) {
             return new AccessTokens(new BearerTokens(Map.of()), Optional.empty());
         }
@@ -52,11 +51,6 @@ public record AccessTokens(BearerTokens tokens, Optional<String> adminToken) {
         return new AccessTokens(
                 new BearerTokens(Map.of(adminToken, UserIdentity.administrator("admin"))),
                 Optional.of(adminToken));
-    }
-
-    private static Path adminTokenFile(PortolanConfig config) {
-        Path nodeLocal = config.node().dataDir().resolve(ADMIN_TOKEN);
-        return Files.exists(nodeLocal) ? nodeLocal : config.api().pki().resolve(ADMIN_TOKEN);
     }
 
     private static String readOrCreateAdminToken(Path file, RandomGenerator random)

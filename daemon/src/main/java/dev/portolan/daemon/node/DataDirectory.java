@@ -90,7 +90,7 @@ public final class DataDirectory {
             Path state, Metadata stored, Optional<String> authority, Path pki) {
         if (authority.isEmpty() && stored.needsAuthority()) {
             throw new ClientException(
-                    "%s belongs to a federation, but its certificate authority is not in %s: move it there, or set api.pki to its directory. Earlier versions kept it in /var/lib/portolan/pki by default"
+                    "%s belongs to a federation, but its certificate authority is not in %s: move it there, or set api.pki to its directory"
                             .formatted(state, pki));
         }
         if (stored.authority().isPresent() && !stored.authority().equals(authority)) {
@@ -138,7 +138,7 @@ public final class DataDirectory {
                         + " written again");
     }
 
-    /** Recognises the engine of a directory from before the record existed. */
+    /** Recognises the engine if the record was deleted, or the node stopped before writing it. */
     private static Optional<Engine> engineOfFiles(Path state) {
         if (Files.isDirectory(state.resolve("journal"))) {
             return Optional.of(Engine.EMBEDDED);

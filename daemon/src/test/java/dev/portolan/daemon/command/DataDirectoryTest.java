@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.config.ConfigSources;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.daemon.command.CliFixture.CommandResult;
-import dev.portolan.daemon.node.AccessTokens;
 import dev.portolan.daemon.node.DataDirectory;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -19,7 +18,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -95,20 +93,18 @@ class DataDirectoryTest {
     }
 
     @Test
-    void acceptsTheDirectoryAndTokenOfAnEarlierVersion() throws IOException {
+    void recognisesTheEngineWithoutTheRecord() throws IOException {
         Files.delete(metadata);
-        Files.writeString(data.resolve("admin.token"), "earlier\n");
 
         DataDirectory.check(config);
 
-        assertThat(AccessTokens.read(config, new SecureRandom()).adminToken()).contains("earlier");
         assertRefused("belongs to the embedded engine", "control.engine=atomix");
     }
 
     @Test
-    void givesAnEarlierInstallationNoNewAuthority() throws IOException {
+    void createsNoAuthorityForAUsedDirectoryWithoutTheRecord() throws IOException {
         Files.delete(metadata);
-        Files.move(data.resolve("pki"), directory.resolve("old-default"));
+        Files.move(data.resolve("pki"), directory.resolve("elsewhere"));
 
         assertRefused("its certificate authority is not in " + data.resolve("pki"));
     }

@@ -23,11 +23,8 @@ import java.util.function.Supplier;
  * their in-memory encoding, so loading a million of them only copies bytes.
  */
 public final class CatalogCodec {
-    /** Increment this when the encoding changes, and keep the previous version readable. */
-    private static final int FORMAT_VERSION = 3;
-
-    /** The previous format, whose hash tables have no random seed. */
-    private static final int UNSEEDED_FORMAT = 2;
+    /** Increment this when the encoding changes, and keep released versions readable. */
+    private static final int FORMAT_VERSION = 1;
 
     private CatalogCodec() {}
 
@@ -58,7 +55,7 @@ public final class CatalogCodec {
     public static ServiceCatalog read(Supplier<byte[]> chunks) {
         PackedRecordReader header = PackedRecordReader.of(chunks.get());
         long format = header.readVarLong();
-        if (format != FORMAT_VERSION && format != UNSEEDED_FORMAT) {
+        if (format != FORMAT_VERSION) {
             throw new IllegalArgumentException(
                     "unsupported catalog format "
                             + format

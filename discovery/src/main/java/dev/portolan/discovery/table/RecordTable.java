@@ -106,7 +106,7 @@ public final class RecordTable {
         PackedRecordReader header = PackedRecordReader.of(chunks.get());
         int pageCount = header.readVarInt();
         int size = header.readVarInt();
-        long seed = header.hasMore() ? header.readVarLong() : 0; // older files have no seed
+        long seed = header.readVarLong();
 
         byte[][][] segments = new byte[(pageCount + PAGES_PER_SEGMENT - 1) >>> SEGMENT_BITS][][];
         for (int pageIndex = 0; pageIndex < pageCount; pageIndex++) {

@@ -7,7 +7,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
@@ -88,19 +87,5 @@ class RecordTableTest {
         byte[] key = {1, 2, 3};
         assertThat(Stream.generate(() -> new RecordTableBuilder().hash(key)).limit(4).distinct())
                 .hasSizeGreaterThan(1);
-    }
-
-    @Test
-    void readsATableThatWasWrittenWithoutASeed() {
-        byte[] key = {1, 2, 3};
-        var head = new PackedRecordWriter();
-        head.putVarLong(1);
-        head.putVarLong(1);
-        var parts =
-                List.of(
-                                head.toBytes(),
-                                RecordPage.append(RecordPage.EMPTY, RecordTable.hash(key, 0), key))
-                        .iterator();
-        assertThat(RecordTable.read(parts::next).find(key)).isNotNull();
     }
 }

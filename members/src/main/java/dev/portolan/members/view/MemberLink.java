@@ -23,8 +23,7 @@ public record MemberLink(
         StreamingClient client, MemberConnection connection, FederationUid federation) {
     private static final Duration MAX_USAGE_AGE = Duration.ofSeconds(10);
     private static final String REJOIN =
-            "if the member was joined by an earlier release, run `portolan join` for it again, or"
-                    + " upgrade the agent's chart";
+            "to repair the member, run `portolan join` for it again, or upgrade the agent's chart";
 
     /** The source of links. It throws {@link MemberException} for a member without a connection. */
     @FunctionalInterface

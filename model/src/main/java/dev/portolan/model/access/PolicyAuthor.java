@@ -23,7 +23,7 @@ public record PolicyAuthor(String user, List<String> groups) implements UserInfo
         groups = Json.listOrEmpty(groups);
     }
 
-    /** Returns a policy's author; empty if it was stored before authors were recorded. */
+    /** Returns a policy's author; empty if it was not written through the API server. */
     public static Optional<PolicyAuthor> of(Document policy) {
         return policy.has("status", FIELD)
                 ? Optional.of(policy.read(PolicyAuthor.class, "status", FIELD))

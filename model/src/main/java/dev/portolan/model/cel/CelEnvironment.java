@@ -33,10 +33,7 @@ public final class CelEnvironment {
 
     private static final int MAX_DEPTH = 100;
 
-    /**
-     * Placement policies use the standard environment, and earlier releases must be able to read
-     * them.
-     */
+    /** The nesting limit of the standard environment, which placement policies use. */
     private static final int MAX_STANDARD_DEPTH = 32;
 
     /** Each map with a computed key can double the size of a type, and so the time of the check. */

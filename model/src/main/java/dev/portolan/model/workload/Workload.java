@@ -149,7 +149,7 @@ public record Workload(
 
     /**
      * Returns true if an update does not affect scheduling. Admission lets such updates pass, so
-     * that finalizers can be removed from an object that predates a limit.
+     * that finalizers can be removed from an object that exceeds a limit.
      */
     public static boolean hasSameInputs(Document before, Document after) {
         return before.at("spec").equals(after.at("spec"))

@@ -33,7 +33,7 @@ import java.util.Optional;
  */
 public final class ManifestReader implements AutoCloseable {
     static final int MAGIC = 0x50_47_45_4e; // PGEN
-    static final int VERSION = 2;
+    static final int VERSION = 1;
 
     private static final long MAX_ENTRY_BYTES =
             (long) GenerationLimits.MAX_PAGES * PageDigest.BYTES

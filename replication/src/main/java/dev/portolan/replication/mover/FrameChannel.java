@@ -17,7 +17,7 @@ import java.nio.charset.StandardCharsets;
  * compressed with zstd if that saves at least 1/16. Any thread may send, and one may receive.
  */
 final class FrameChannel implements AutoCloseable {
-    static final int VERSION = 2;
+    static final int VERSION = 1;
     static final int MAX_PAYLOAD_BYTES = 256 << 10;
 
     /** The header has the version, the type, the length on the wire, and the payload's length. */

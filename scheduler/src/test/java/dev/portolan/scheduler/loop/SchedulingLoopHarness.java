@@ -1,9 +1,7 @@
 package dev.portolan.scheduler.loop;
 
-import dev.portolan.control.store.state.FeatureLevel;
 import dev.portolan.control.store.state.FederationState;
 import dev.portolan.control.store.state.RetentionLimits;
-import dev.portolan.control.store.state.StoreCommand;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.PolicyFixture;
@@ -60,11 +58,7 @@ public final class SchedulingLoopHarness {
     private final LoopSimulation simulation;
 
     public SchedulingLoopHarness(PlacementDecider decider) {
-        this(
-                decider,
-                atNewestFeatureLevel(
-                        FederationState.empty(
-                                RetentionLimits.INITIAL.withHistoryChanges(100_000))));
+        this(decider, FederationState.empty(RetentionLimits.INITIAL.withHistoryChanges(100_000)));
     }
 
     /** Starts a new leader on an existing state. */
@@ -72,13 +66,6 @@ public final class SchedulingLoopHarness {
         simulation =
                 new LoopSimulation(
                         decider, state, MemberClusterFixture.TRANSITION_TIME, events::add);
-    }
-
-    private static FederationState atNewestFeatureLevel(FederationState state) {
-        return state.apply(new StoreCommand.ReportLevel("node", FeatureLevel.NEWEST))
-                .next()
-                .apply(new StoreCommand.RaiseLevel(FeatureLevel.NEWEST, List.of("node")))
-                .next();
     }
 
     public StoreState state() {

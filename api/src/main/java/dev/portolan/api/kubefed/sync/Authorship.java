@@ -28,7 +28,7 @@ final class Authorship {
     /**
      * Returns the author.
      *
-     * @throws ApiException 403 for an object that was stored before authors were recorded
+     * @throws ApiException 403 for an object without a recorded author
      */
     static UserIdentity of(Document object) {
         String json = object.text("metadata", "annotations", ANNOTATION);

@@ -79,7 +79,6 @@ public final class OfflineBackup {
                         snapshot.lastIncluded(),
                         FileSnapshotStore.readOffline(
                                 directory.resolve(FileSnapshotStore.DIRECTORY_NAME),
-                                new LogIndex(snapshot.lastIncluded().index()),
                                 snapshot.data()));
             } catch (SnapshotException e) {
                 LOG.warn("{} used=false cause=\"{}\"", snapshot, e.getMessage());

@@ -239,7 +239,7 @@ abstract class LogEngineContract extends ResourceStoreContract {
     }
 
     @Test
-    void listsAllNodesAndReachesTheNewestFeatureLevel() {
+    void listsAllNodesAndRecordsTheirFeatureLevels() {
         Awaitility.await()
                 .pollDelay(Duration.ZERO)
                 .atMost(TIMEOUT)
@@ -251,7 +251,11 @@ abstract class LogEngineContract extends ResourceStoreContract {
                     assertThat(view.nodes())
                             .map(ControlCluster.Node::address)
                             .containsExactlyElementsOf(leader.options().peers());
-                    assertThat(leader.state().level()).isEqualTo(FeatureLevel.NEWEST);
+                    assertThat(leader.cluster().knownNodeNames())
+                            .hasSameSizeAs(view.nodes())
+                            .allSatisfy(name ->
+                                    assertThat(leader.state().reportedLevel(name))
+                                            .contains(FeatureLevel.NEWEST));
                 });
     }
 

@@ -3,7 +3,6 @@ package dev.portolan.control.store;
 import dev.portolan.control.store.log.CommandLog;
 import dev.portolan.control.store.state.CommandCodec;
 import dev.portolan.control.store.state.CommandRequest;
-import dev.portolan.control.store.state.FeatureLevel;
 import dev.portolan.control.store.state.RequestId;
 import dev.portolan.control.store.state.StoreCommand;
 import dev.portolan.control.store.state.StoreResult;
@@ -91,13 +90,6 @@ public final class CommandProposer {
                     }
                     dropIfExpired(current);
                 }
-                case StoreResult.LevelTooLow unsupported ->
-                        throw new StoreException(
-                                Reason.UNAVAILABLE,
-                                "the control cluster is at feature level "
-                                        + replica.state().level()
-                                        + ", but the command requires level "
-                                        + unsupported.requiredLevel());
                 case StoreResult result -> {
                     return result;
                 }
@@ -124,21 +116,20 @@ public final class CommandProposer {
         }
     }
 
-    /**
-     * Registers a session in the state machine. Until all control nodes support that command, as
-     * the cluster's feature level shows, a random name serves as the session.
-     */
+    /** Registers a session. A failure is never ambiguous: the caller's command is not sent yet. */
     private Session openSession(long deadlineNanos) {
-        String uniqueName = label + "/" + UUID.randomUUID();
-        if (!replica.state().level().includes(FeatureLevel.CLIENT_SESSIONS)) {
-            return new Session(uniqueName, new AtomicLong());
+        var id = new RequestId(label + "/" + UUID.randomUUID(), 1);
+        StoreResult result;
+        try {
+            result = send(id, new StoreCommand.OpenSession(label), deadlineNanos).result();
+        } catch (StoreException e) {
+            throw e.reason() == Reason.AMBIGUOUS
+                    ? new StoreException(
+                            Reason.UNAVAILABLE,
+                            "cannot open a client session: " + e.getMessage(),
+                            e)
+                    : e;
         }
-        StoreResult result =
-                send(
-                                new RequestId(uniqueName, 1),
-                                new StoreCommand.OpenSession(label),
-                                deadlineNanos)
-                        .result();
         if (result instanceof StoreResult.SessionOpened opened) {
             return new Session(opened.client(), new AtomicLong());
         }

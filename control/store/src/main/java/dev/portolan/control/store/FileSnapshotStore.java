@@ -35,7 +35,7 @@ public final class FileSnapshotStore implements StateSnapshotStore {
 
     /**
      * The first byte of a file reference. Differs from every format byte of {@link SnapshotCodec},
-     * because older logs store the encoded state inline.
+     * because the Atomix engine passes the state of a restored backup inline.
      */
     private static final byte FILE_REFERENCE_TAG = 'F';
 
@@ -106,10 +106,11 @@ public final class FileSnapshotStore implements StateSnapshotStore {
      *
      * @throws SnapshotException if the file is damaged or missing
      */
-    public static LoadedSnapshot readOffline(Path directory, LogIndex index, byte[] snapshotData) {
+    public static LoadedSnapshot readOffline(Path directory, byte[] snapshotData) {
         return referencedIndex(snapshotData)
                 .map(fileIndex -> read(SnapshotDirectory.open(directory), fileIndex))
-                .orElseGet(() -> new LoadedSnapshot(index, SnapshotCodec.decode(snapshotData)));
+                .orElseThrow(() ->
+                        new SnapshotException("the Raft snapshot names no file in " + directory));
     }
 
     private static LoadedSnapshot read(SnapshotDirectory files, LogIndex index) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.control.store.log.CommandLog;
 import dev.portolan.control.store.log.LogIndex;
-import dev.portolan.control.store.state.FeatureLevel;
 import dev.portolan.control.store.state.FederationState;
 import dev.portolan.control.store.state.RetentionLimits;
 import dev.portolan.control.store.state.StoreCommand;
@@ -40,28 +39,30 @@ class CommandProposerTest {
 
     @Test
     void appliesCommandOnceWhenResponseIsLost() {
-        CommandProposer proposer = proposer(Duration.ofSeconds(20));
+        CommandProposer proposer = proposerWithSession(Duration.ofSeconds(20));
+        int before = log.appended.size();
         log.dropResponses(2);
 
         assertThat(proposer.propose(create("a"))).isInstanceOf(StoreResult.WriteResult.class);
-        assertThat(log.appended).hasSize(1);
+        assertThat(log.appended).hasSize(before + 1);
         assertThat(localState.state().revision().value()).isEqualTo(1);
     }
 
     @Test
     void retriesAmbiguousCommandUnderSameRequestId() {
-        CommandProposer proposer = proposer(Duration.ofSeconds(20));
+        CommandProposer proposer = proposerWithSession(Duration.ofSeconds(20));
+        int before = log.appended.size();
         log.delayProposals(2);
 
         assertThat(proposer.propose(create("a"))).isInstanceOf(StoreResult.WriteResult.class);
         log.applyDelayed();
-        assertThat(log.appended).hasSize(3);
+        assertThat(log.appended).hasSize(before + 3);
         assertThat(localState.state().revision().value()).isEqualTo(1);
     }
 
     @Test
     void timedOutCommandIsAmbiguousAndMayStillBeApplied() {
-        CommandProposer proposer = proposer(Duration.ofMillis(1));
+        CommandProposer proposer = proposerWithSession(Duration.ofMillis(1));
         log.delayProposals(Integer.MAX_VALUE);
 
         assertThatThrownBy(() -> proposer.propose(create("a")))
@@ -73,8 +74,20 @@ class CommandProposerTest {
     }
 
     @Test
+    void commandIsNotAmbiguousIfItsSessionCannotBeOpened() {
+        log.delayProposals(Integer.MAX_VALUE);
+
+        assertThatThrownBy(() -> proposer(Duration.ofMillis(1)).propose(create("a")))
+                .isInstanceOfSatisfying(
+                        StoreException.class,
+                        e -> assertThat(e.reason()).isEqualTo(Reason.UNAVAILABLE));
+        log.applyDelayed();
+        assertThat(localState.state().size()).isZero();
+    }
+
+    @Test
     void opensNewSessionAfterEviction() {
-        raiseFeatureLevel();
+
         CommandProposer first = proposer(Duration.ofSeconds(20));
         CommandProposer second = proposer(Duration.ofSeconds(20));
         first.propose(new StoreCommand.Configure(RetentionLimits.INITIAL.withRequests(10, 1)));
@@ -87,7 +100,7 @@ class CommandProposerTest {
 
     @Test
     void retryAfterSessionEvictionIsAmbiguous() {
-        raiseFeatureLevel();
+
         CommandProposer first = proposer(Duration.ofSeconds(20));
         CommandProposer second = proposer(Duration.ofSeconds(20));
         first.propose(new StoreCommand.Configure(RetentionLimits.INITIAL.withRequests(10, 1)));
@@ -100,18 +113,15 @@ class CommandProposerTest {
                         e -> assertThat(e.reason()).isEqualTo(Reason.AMBIGUOUS));
     }
 
-    private CommandProposer proposer(Duration timeout) {
-        return new CommandProposer(log, replica, "node", timeout);
+    /** Returns a proposer whose session is open, so that a fault hits the test's own command. */
+    private CommandProposer proposerWithSession(Duration timeout) {
+        CommandProposer proposer = proposer(timeout);
+        proposer.propose(new StoreCommand.Configure(RetentionLimits.INITIAL));
+        return proposer;
     }
 
-    /**
-     * Activates the newest version of the state machine, in which every request needs a registered
-     * session.
-     */
-    private void raiseFeatureLevel() {
-        CommandProposer proposer = proposer(Duration.ofSeconds(20));
-        proposer.propose(new StoreCommand.ReportLevel("node", FeatureLevel.NEWEST));
-        proposer.propose(new StoreCommand.RaiseLevel(FeatureLevel.NEWEST, List.of("node")));
+    private CommandProposer proposer(Duration timeout) {
+        return new CommandProposer(log, replica, "node", timeout);
     }
 
     private static StoreCommand create(String name) {

@@ -6,7 +6,6 @@ import dev.portolan.control.store.log.MemoryCommandLog;
 import dev.portolan.control.store.log.StateMachine;
 import dev.portolan.control.store.state.CommandCodec;
 import dev.portolan.control.store.state.CommandRequest;
-import dev.portolan.control.store.state.FeatureLevel;
 import dev.portolan.control.store.state.FederationState;
 import dev.portolan.control.store.state.RandomCommands;
 import dev.portolan.control.store.state.RequestId;
@@ -99,10 +98,8 @@ class ControlSimulationTest {
     private void initializeCluster(Random random) {
         RetentionLimits limits =
                 new RetentionLimits(20 + random.nextInt(60), 1 << 20, 1 + random.nextInt(20), 2);
-        clients.add("first");
+        clients.add(openSession());
         propose(new StoreCommand.Configure(limits));
-        propose(new StoreCommand.ReportLevel("node", FeatureLevel.NEWEST));
-        propose(new StoreCommand.RaiseLevel(FeatureLevel.NEWEST, List.of("node")));
         clients.clear();
         clients.add(openSession());
         clients.add(openSession());

@@ -3,7 +3,6 @@ package dev.portolan.control.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.portolan.control.store.log.LogIndex;
 import dev.portolan.control.store.log.MemoryCommandLog;
 import dev.portolan.control.store.log.StateMachine;
 import dev.portolan.control.store.state.CommandCodec;
@@ -14,14 +13,7 @@ import dev.portolan.control.store.state.RequestId;
 import dev.portolan.control.store.state.SnapshotCodec;
 import dev.portolan.control.store.state.StateFormatException;
 import dev.portolan.control.store.state.StoreCommand;
-import dev.portolan.control.store.state.StoreResult;
 import dev.portolan.control.store.watch.LocalState;
-import dev.portolan.model.control.Term;
-import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.Write;
 
 import org.junit.jupiter.api.Test;
 
@@ -31,59 +23,66 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tests rolling upgrades in a cluster of mixed versions. The feature level is the version of the
- * state machine's behavior, and may rise only once every node has reported support for it. A node
- * fails if it receives a command that its version does not support.
+ * Tests rolling upgrades to a future feature level, which may become active only once every node
+ * has reported support for it. The commands bypass the log, because this version refuses to decode
+ * a level that it does not support.
  */
 class FeatureLevelReporterTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
-    private static final FeatureLevel NEW = FeatureLevel.NEWEST;
-    private static final FeatureLevel OLD = FeatureLevel.FIRST;
+    private static final FeatureLevel CURRENT = FeatureLevel.NEWEST;
+    private static final FeatureLevel FUTURE = new FeatureLevel(CURRENT.value() + 1);
+
+    private final List<String> nodes = new ArrayList<>(List.of("a", "b", "c"));
+    private FederationState state = FederationState.empty();
 
     @Test
-    void clusterStaysAtLevelOfOldestNode() {
-        List<Node> nodes = cluster(NEW, NEW, OLD);
-        nodes.forEach(Node::report);
-        nodes.forEach(node -> assertThat(node.write()).isInstanceOf(StoreResult.WriteResult.class));
+    void levelRisesAfterTheLastUpgrade() {
+        report("c", CURRENT);
+        report("a", FUTURE);
+        report("b", FUTURE);
+        assertThat(state.level()).isEqualTo(CURRENT);
 
+        report("c", FUTURE);
+        assertThat(state.level()).isEqualTo(FUTURE);
         assertThat(nodes)
-                .allSatisfy(node -> assertThat(node.state().level()).isEqualTo(FeatureLevel.FIRST));
-        assertIdenticalStates(nodes);
-    }
-
-    @Test
-    void levelRisesAfterLastUpgradeAndWritesContinue() {
-        List<Node> nodes = cluster(NEW, NEW, OLD);
-        nodes.forEach(Node::report);
-        nodes.forEach(Node::write);
-        Node upgraded = nodes.get(2).upgradeTo(NEW);
-        List<Node> upgradedNodes = List.of(nodes.get(0), nodes.get(1), upgraded);
-        upgraded.report();
-
-        assertThat(upgradedNodes)
-                .allSatisfy(node ->
-                        assertThat(node.write()).isInstanceOf(StoreResult.WriteResult.class))
-                .allSatisfy(node -> assertThat(node.state().level()).isEqualTo(NEW));
-        assertThat(upgradedNodes)
-                .allSatisfy(node -> assertThat(node.reporter.nextCommand()).isEmpty());
-        assertIdenticalStates(upgradedNodes);
+                .allSatisfy(node -> assertThat(reporter(node, FUTURE).nextCommand()).isEmpty());
     }
 
     @Test
     void levelDoesNotRiseUntilEveryNodeHasReported() {
-        List<Node> nodes = cluster(NEW, NEW, NEW);
-        nodes.get(0).report();
-        nodes.get(1).report();
+        report("a", FUTURE);
+        report("b", FUTURE);
+        assertThat(state.level()).isEqualTo(FeatureLevel.BASELINE);
 
-        assertThat(nodes.get(0).state().level()).isEqualTo(FeatureLevel.FIRST);
-        nodes.get(2).report();
-        assertThat(nodes.get(0).state().level()).isEqualTo(NEW);
+        report("c", FUTURE);
+        assertThat(state.level()).isEqualTo(FUTURE);
     }
 
     @Test
-    void decodingFailsForUnsupportedLevel() {
-        StoreCommand raise =
-                new StoreCommand.RaiseLevel(new FeatureLevel(NEW.value() + 1), List.of("a"));
+    void levelRisesOnceTheLastOldNodeHasLeft() {
+        report("c", CURRENT);
+        report("a", FUTURE);
+        report("b", FUTURE);
+
+        nodes.remove("c");
+        report("a", FUTURE);
+
+        assertThat(state.level()).isEqualTo(FUTURE);
+        assertThat(state.reportedLevel("c")).isEmpty();
+    }
+
+    @Test
+    void stateMachineIgnoresALevelThatANodeDoesNotSupport() {
+        report("c", CURRENT);
+        report("a", FUTURE);
+        report("b", FUTURE);
+
+        assertThat(state.apply(new StoreCommand.RaiseLevel(FUTURE, nodes)).next().level())
+                .isEqualTo(CURRENT);
+    }
+
+    @Test
+    void refusesALogEntryThatActivatesAnUnsupportedLevel() {
+        StoreCommand raise = new StoreCommand.RaiseLevel(FUTURE, nodes);
         byte[] bytes = CommandCodec.encode(new CommandRequest(new RequestId("a", 1), raise));
 
         assertThatThrownBy(() -> CommandCodec.decode(bytes))
@@ -91,109 +90,33 @@ class FeatureLevelReporterTest {
                 .hasMessageContaining("start a newer version on this node");
     }
 
-    private static List<Node> cluster(FeatureLevel... versions) {
-        List<Node> nodes = new ArrayList<>();
-        for (FeatureLevel version : versions) {
-            nodes.add(new Node("node-" + (nodes.size() + 1), version));
-        }
-        List<MemoryCommandLog> logs =
-                MemoryCommandLog.createGroup(List.<StateMachine>copyOf(nodes));
-        List<String> names = nodes.stream().map(node -> node.name).toList();
-        for (int i = 0; i < nodes.size(); i++) {
-            nodes.get(i).join(logs.get(i), names);
-        }
-        return nodes;
+    @Test
+    void readsReportsOfAnUnsupportedLevelButRefusesASnapshotAtIt() {
+        report("a", FUTURE);
+        assertThat(SnapshotCodec.decode(SnapshotCodec.encode(state)).reportedLevel("a"))
+                .contains(FUTURE);
+
+        nodes.forEach(node -> report(node, FUTURE));
+        assertThatThrownBy(() -> SnapshotCodec.decode(SnapshotCodec.encode(state)))
+                .isInstanceOf(StateFormatException.class)
+                .hasMessageContaining("start a newer version on this node");
     }
 
-    private static void assertIdenticalStates(List<Node> nodes) {
-        assertThat(nodes)
-                .extracting(node -> SnapshotCodec.encode(node.state()))
-                .allSatisfy(bytes ->
-                        assertThat(bytes)
-                                .isEqualTo(SnapshotCodec.encode(nodes.getFirst().state())));
+    /** Applies the commands of a node's reporter until it has none. */
+    private void report(String node, FeatureLevel supported) {
+        FeatureLevelReporter reporter = reporter(node, supported);
+        Optional<StoreCommand> next = reporter.nextCommand();
+        while (next.isPresent()) {
+            state = state.apply(next.get()).next();
+            next = reporter.nextCommand();
+        }
     }
 
-    private static final class Node implements StateMachine {
-        private final String name;
-        private final StateMachineReplica replica =
-                new StateMachineReplica(
-                        new LocalState(FederationState.empty()), new InlineSnapshotStore());
-        private FeatureLevel version;
-        private MemoryCommandLog log;
-        private CommandProposer proposer;
-        private FeatureLevelReporter reporter;
-        private List<String> peers = List.of();
-        private int writeCount;
-
-        Node(String name, FeatureLevel version) {
-            this.name = name;
-            this.version = version;
-            this.log = MemoryCommandLog.createGroup(List.<StateMachine>of(this)).getFirst();
-            this.proposer = new CommandProposer(log, replica, name, TIMEOUT);
-            this.reporter =
-                    new FeatureLevelReporter(proposer, replica::state, name, () -> peers, version);
-        }
-
-        void join(MemoryCommandLog sharedLog, List<String> nodeNames) {
-            log = sharedLog;
-            peers = nodeNames;
-            start();
-        }
-
-        /** Simulates a restart with a newer version, keeping the state. */
-        Node upgradeTo(FeatureLevel newer) {
-            version = newer;
-            start();
-            return this;
-        }
-
-        private void start() {
-            proposer = new CommandProposer(log, replica, name, TIMEOUT);
-            reporter =
-                    new FeatureLevelReporter(proposer, replica::state, name, () -> peers, version);
-        }
-
-        void report() {
-            Optional<StoreCommand> next = reporter.nextCommand();
-            while (next.isPresent()) {
-                proposer.propose(next.get());
-                next = reporter.nextCommand();
-            }
-        }
-
-        StoreResult write() {
-            writeCount++;
-            return proposer.propose(
-                    new StoreCommand.Transact(
-                            List.of(
-                                    Write.create(
-                                            new ResourceKey(
-                                                    ResourceType.CONFIG_MAPS,
-                                                    Namespace.of(name),
-                                                    "c" + writeCount),
-                                            Document.parse("{}")))));
-        }
-
-        FederationState state() {
-            return replica.state();
-        }
-
-        @Override
-        public void apply(LogIndex index, Term term, byte[] command) {
-            assertThat(version.includes(CommandCodec.decode(command).command().requiredLevel()))
-                    .as("%s at version %s receives only commands that it supports", name, version)
-                    .isTrue();
-            replica.apply(index, term, command);
-        }
-
-        @Override
-        public byte[] snapshot(LogIndex index) {
-            return replica.snapshot(index);
-        }
-
-        @Override
-        public LogIndex restore(LogIndex index, byte[] snapshot) {
-            return replica.restore(index, snapshot);
-        }
+    private FeatureLevelReporter reporter(String node, FeatureLevel supported) {
+        var replica = new StateMachineReplica(new LocalState(state), new InlineSnapshotStore());
+        MemoryCommandLog log =
+                MemoryCommandLog.createGroup(List.<StateMachine>of(replica)).getFirst();
+        var proposer = new CommandProposer(log, replica, node, Duration.ofSeconds(20));
+        return new FeatureLevelReporter(proposer, () -> state, node, () -> nodes, supported);
     }
 }

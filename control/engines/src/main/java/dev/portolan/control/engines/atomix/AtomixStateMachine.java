@@ -29,10 +29,7 @@ import java.util.zip.CRC32;
  * command ({@link CommandAssembler}). The last two each have a checksum and a length.
  */
 final class AtomixStateMachine implements PrimitiveService {
-    private static final int FORMAT = 2;
-
-    /** The older snapshot format, from when every command was a single entry. */
-    private static final int FORMAT_WITHOUT_FRAGMENTS = 1;
+    private static final int FORMAT = 1;
 
     private final StateMachine state;
     private final AtomixInitialState initialState;
@@ -122,17 +119,13 @@ final class AtomixStateMachine implements PrimitiveService {
     public void restore(BackupInput input) {
         try {
             int format = input.readInt();
-            if (format < FORMAT_WITHOUT_FRAGMENTS || format > FORMAT) {
+            if (format != FORMAT) {
                 throw new IllegalStateException(
                         "the snapshot has format " + format + ", this version reads " + FORMAT);
             }
             long index = input.readLong();
             byte[] bytes = readChecksummed(input, index);
-            if (format == FORMAT_WITHOUT_FRAGMENTS) {
-                assembler.reset();
-            } else {
-                assembler.restore(readChecksummed(input, index));
-            }
+            assembler.restore(readChecksummed(input, index));
             if (index > appliedIndex.get()) {
                 restoredIndex = state.restore(new LogIndex(index), bytes).value();
                 appliedIndex.advance(restoredIndex);

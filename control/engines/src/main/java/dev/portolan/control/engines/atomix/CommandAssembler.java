@@ -70,7 +70,7 @@ final class CommandAssembler {
     }
 
     /** Discards the partly assembled command. */
-    void reset() {
+    private void reset() {
         bytes.reset();
         term = 0;
         nextFragment = 0;

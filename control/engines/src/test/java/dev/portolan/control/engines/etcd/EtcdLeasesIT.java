@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.control.engines.ControlNode;
 import dev.portolan.control.store.encryption.SecretKeyset;
-import dev.portolan.control.store.state.FeatureLevel;
 import dev.portolan.model.control.Term;
 
 import org.awaitility.Awaitility;
@@ -107,9 +106,9 @@ class EtcdLeasesIT {
     }
 
     @Test
-    void featureLevelRisesOnceALapsedOldNodeIsForgotten() throws Exception {
+    void aLapsedNodeIsKnownUntilItsLongLeaseEnds() throws Exception {
         try (var bed = new EtcdTestbed(directory, 1)) {
-            // A node that has not reported a level holds it back, as an old version does.
+            // Upgrades and key rotations wait for every known node.
             bed.inspect(etcd -> {
                 EtcdIdentity.readOrCreate(etcd, KEYS, "test", Instant.EPOCH);
                 return etcd.commit(
@@ -124,11 +123,13 @@ class EtcdLeasesIT {
 
             holds(
                     Duration.ofMillis(500),
-                    () -> assertThat(node.state().level()).isEqualTo(FeatureLevel.FIRST));
+                    () ->
+                            assertThat(node.cluster().knownNodeNames())
+                                    .containsExactlyInAnyOrder("new", "old"));
             assertThat(names(node)).containsExactly("new");
             expireRemainingLease(bed, "old");
 
-            eventually(() -> assertThat(node.state().level()).isEqualTo(FeatureLevel.NEWEST));
+            eventually(() -> assertThat(node.cluster().knownNodeNames()).containsExactly("new"));
             node.close();
             assertThat(leases(bed)).doesNotContainKey(KEYS.known() + "new");
         }

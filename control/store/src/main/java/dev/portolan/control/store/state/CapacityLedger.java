@@ -3,7 +3,6 @@ package dev.portolan.control.store.state;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberNodes;
-import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlanCommitter.CapacityShortage;
 import dev.portolan.model.placement.PlanCommitter.QuotaViolation;
@@ -30,7 +29,6 @@ import java.util.function.LongUnaryOperator;
  * MemberCluster or Placement, so that committing a plan examines only the clusters in the plan.
  * Malformed objects are ignored. Immutable.
  *
- * @param level the feature level by whose rules the objects are counted
  * @param capacities each cluster's allocatable resources, with its node groups at their maximum,
  *     minus foreign usage (pods that Portolan did not place)
  * @param placements the usage of each Placement
@@ -38,14 +36,12 @@ import java.util.function.LongUnaryOperator;
  * @param quotas the reservations and quotas of each namespace
  */
 record CapacityLedger(
-        FeatureLevel level,
         PersistentSortedMap<ClusterName, ResourceVector> capacities,
         PersistentSortedMap<ResourceKey, PlacementUsage> placements,
         PersistentSortedMap<ClusterName, ResourceVector> totals,
         QuotaLedger quotas) {
     static final CapacityLedger EMPTY =
             new CapacityLedger(
-                    FeatureLevel.FIRST,
                     PersistentSortedMap.empty(),
                     PersistentSortedMap.empty(),
                     PersistentSortedMap.empty(),
@@ -69,14 +65,14 @@ record CapacityLedger(
          *
          * @throws ArithmeticException if the request times the replicas overflows
          */
-        static PlacementUsage of(Placement placement, FeatureLevel level) {
-            List<ClusterReplicas> shares =
-                    level.includes(FeatureLevel.MEMBER_RESOURCES)
-                            ? placement.spec().clusters()
-                            : ClusterReplicas.countsOnly(placement.spec().clusters());
+        static PlacementUsage of(Placement placement) {
             Map<ClusterName, ResourceVector> reserved = new TreeMap<>();
-            shares.forEach(share ->
-                    reserved.put(share.cluster(), clamp(placement.spec().reservedBy(share))));
+            placement
+                    .spec()
+                    .clusters()
+                    .forEach(share ->
+                            reserved.put(
+                                    share.cluster(), clamp(placement.spec().reservedBy(share))));
             Map<ClusterName, ResourceVector> charged = new TreeMap<>(reserved);
             placement
                     .status()
@@ -107,11 +103,9 @@ record CapacityLedger(
         }
     }
 
-    /** Counts all objects anew, after a restart or a change of the feature level. */
-    static CapacityLedger of(Iterable<StoredObject> objects, FeatureLevel level) {
-        var ledger =
-                new CapacityLedger(
-                        level, EMPTY.capacities, EMPTY.placements, EMPTY.totals, EMPTY.quotas);
+    /** Counts the objects of a snapshot. */
+    static CapacityLedger of(Iterable<StoredObject> objects) {
+        CapacityLedger ledger = EMPTY;
         for (StoredObject object : objects) {
             ledger = ledger.with(object.key(), object);
         }
@@ -127,7 +121,7 @@ record CapacityLedger(
             return withPlacement(key, after);
         }
         return key.type().equals(ResourceType.PLACEMENT_QUOTAS)
-                ? new CapacityLedger(level, capacities, placements, totals, quotas.with(key, after))
+                ? new CapacityLedger(capacities, placements, totals, quotas.with(key, after))
                 : this;
     }
 
@@ -184,23 +178,15 @@ record CapacityLedger(
     private CapacityLedger withMemberCluster(ResourceKey key, @Nullable StoredObject after) {
         Optional<MemberCluster> member = after == null ? Optional.empty() : readMember(after);
         if (member.isPresent()) {
-            MemberNodes nodes =
-                    level.includes(FeatureLevel.MEMBER_RESOURCES)
-                            ? MemberNodes.atMaximum(member.get())
-                            : MemberNodes.existing(member.get());
+            MemberNodes nodes = MemberNodes.atMaximum(member.get());
             ResourceVector capacity =
                     clamp(nodes.allocatable()).minus(clamp(member.get().status().foreign()));
             return new CapacityLedger(
-                    level,
-                    capacities.put(member.get().name(), capacity),
-                    placements,
-                    totals,
-                    quotas);
+                    capacities.put(member.get().name(), capacity), placements, totals, quotas);
         }
         return clusterName(key.name())
                 .map(name ->
-                        new CapacityLedger(
-                                level, capacities.remove(name), placements, totals, quotas))
+                        new CapacityLedger(capacities.remove(name), placements, totals, quotas))
                 .orElse(this);
     }
 
@@ -209,7 +195,6 @@ record CapacityLedger(
         PlacementUsage updated = after == null ? PlacementUsage.NONE : readUsage(after);
         var sums = replaceShares(totals, before.charged(), updated.charged());
         return new CapacityLedger(
-                level,
                 capacities,
                 updated.charged().isEmpty() ? placements.remove(key) : placements.put(key, updated),
                 sums,
@@ -250,9 +235,9 @@ record CapacityLedger(
         }
     }
 
-    private PlacementUsage readUsage(StoredObject object) {
+    private static PlacementUsage readUsage(StoredObject object) {
         try {
-            return PlacementUsage.of(Placement.read(object.content()), level);
+            return PlacementUsage.of(Placement.read(object.content()));
         } catch (DocumentException | IllegalArgumentException | ArithmeticException e) {
             return PlacementUsage.NONE;
         }

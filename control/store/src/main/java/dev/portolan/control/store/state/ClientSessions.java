@@ -50,17 +50,14 @@ record ClientSessions(PersistentSortedMap<String, Session> clients, long tick, l
             this(name, lastUsedTick, highestSequence, evictedSequence, results, bytesOf(results));
         }
 
-        static Session empty(String name) {
-            return new Session(name, 0, 0, 0, SequenceWindow.empty());
-        }
-
-        Session with(long tick, long sequence, StoreResult result, int limit, long maxBytes) {
+        Session with(long tick, long sequence, StoreResult result, int limit) {
             long newHighest = Math.max(highestSequence, sequence);
             long evictedUpTo = Math.max(evictedSequence, newHighest - limit);
             long retainedBytes = bytes + bytesOf(result);
             SequenceWindow<StoreResult> retained = results.with(sequence, result);
             while (retained.size() > 0
-                    && (retained.firstSequence() <= evictedUpTo || retainedBytes > maxBytes)) {
+                    && (retained.firstSequence() <= evictedUpTo
+                            || retainedBytes > MAX_BYTES_PER_CLIENT)) {
                 evictedUpTo = Math.max(evictedUpTo, retained.firstSequence());
                 retainedBytes -= bytesOf(retained.first().orElseThrow());
                 retained = retained.dropUpTo(retained.firstSequence());
@@ -92,29 +89,26 @@ record ClientSessions(PersistentSortedMap<String, Session> clients, long tick, l
 
     /**
      * Returns the cached result of an applied request, {@link StoreResult.RequestExpired} if it is
-     * outside the deduplication window, or empty if it is new.
-     *
-     * @param requireSession true to refuse requests from clients without a session
+     * outside the deduplication window or has no session, or empty if it is new.
      */
-    Optional<StoreResult> find(RequestId id, boolean requireSession) {
+    Optional<StoreResult> find(RequestId id) {
         Optional<Session> client = clients.get(id.client());
         if (client.isEmpty()) {
-            return requireSession
-                    ? Optional.of(new StoreResult.RequestExpired(id))
-                    : Optional.empty();
+            return Optional.of(new StoreResult.RequestExpired(id));
         }
         return id.sequence() <= client.get().evictedSequence()
                 ? Optional.of(new StoreResult.RequestExpired(id))
                 : client.get().results().get(id.sequence());
     }
 
-    ClientSessions with(
-            RequestId id, StoreResult result, RetentionLimits limits, FeatureLevel level) {
-        long maxBytes =
-                level.includes(FeatureLevel.BOUNDED_MEMORY) ? MAX_BYTES_PER_CLIENT : Long.MAX_VALUE;
-        Session before = clients.get(id.client()).orElseGet(() -> Session.empty(id.client()));
+    /** Caches the result of a request, unless that request has evicted its own session. */
+    ClientSessions with(RequestId id, StoreResult result, RetentionLimits limits) {
+        Optional<Session> before = clients.get(id.client());
+        if (before.isEmpty()) {
+            return this;
+        }
         return with(
-                before.with(tick + 1, id.sequence(), result, limits.requestsPerClient(), maxBytes),
+                before.get().with(tick + 1, id.sequence(), result, limits.requestsPerClient()),
                 limits);
     }
 

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The binary format of commands in the log. Any change needs a new format version, and old versions
- * must stay readable.
+ * The binary format of commands in the log. Any change needs a new format version, and released
+ * versions must stay readable.
  */
 public final class CommandCodec {
     private static final int FORMAT = 1;

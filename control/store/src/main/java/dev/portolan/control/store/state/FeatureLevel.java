@@ -3,32 +3,20 @@ package dev.portolan.control.store.state;
 /**
  * The version of the state machine's behavior, which only increases. {@link
  * StoreCommand.RaiseLevel} activates a level on all replicas at the same log entry, once every node
- * has reported support for it. The levels are:
+ * has reported support for it.
  *
- * <ol>
- *   <li>the baseline
- *   <li>requests need a session from {@link StoreCommand.OpenSession}, so that a request of an
- *       evicted client cannot be applied twice
- *   <li>a plan is committed only if the PlacementQuotas of its namespace have room for what it adds
- *   <li>the watch history and the remembered results of requests are bounded by their size in
- *       memory
- *   <li>the watch history also counts the versions that its changes replaced
- *   <li>the capacity check counts a member's node groups, and requests that differ by member
- * </ol>
+ * <p>To change the behavior, add a constant, make it {@link #NEWEST}, and apply the change only if
+ * {@link FederationState#level} includes it. Propose a new command only under the same condition.
  *
- * <p>The quota check evaluates CEL, so a library upgrade that changes a result or a cost limit
- * changes the state machine. See "Upgrade" in docs/guides/operating.md.
+ * <p>The quota check evaluates CEL, so a library upgrade that changes a result or a cost limit also
+ * needs a new level.
  */
 public record FeatureLevel(int value) implements Comparable<FeatureLevel> {
-    public static final FeatureLevel FIRST = new FeatureLevel(1);
-    public static final FeatureLevel CLIENT_SESSIONS = new FeatureLevel(2);
-    public static final FeatureLevel PLACEMENT_QUOTAS = new FeatureLevel(3);
-    public static final FeatureLevel BOUNDED_MEMORY = new FeatureLevel(4);
-    public static final FeatureLevel PREVIOUS_VERSIONS = new FeatureLevel(5);
-    public static final FeatureLevel MEMBER_RESOURCES = new FeatureLevel(6);
+    /** The level of a new control cluster. */
+    public static final FeatureLevel BASELINE = new FeatureLevel(1);
 
     /** The highest level that this version supports. */
-    public static final FeatureLevel NEWEST = MEMBER_RESOURCES;
+    public static final FeatureLevel NEWEST = BASELINE;
 
     public FeatureLevel {
         if (value < 1) {

@@ -99,9 +99,7 @@ public final class FederationState implements StoreState {
         StateTransition transition = apply(request.command());
         FederationState next = transition.next();
         return new StateTransition(
-                next.with(
-                        next.sessions.with(
-                                request.id(), transition.result(), next.limits(), next.level())),
+                next.with(next.sessions.with(request.id(), transition.result(), next.limits())),
                 transition.result(),
                 transition.events());
     }
@@ -152,7 +150,7 @@ public final class FederationState implements StoreState {
      * outside the deduplication window, or empty if it is new.
      */
     public Optional<StoreResult> resultOf(RequestId id) {
-        return sessions.find(id, level().includes(FeatureLevel.CLIENT_SESSIONS));
+        return sessions.find(id);
     }
 
     public boolean hasSession(String client) {
@@ -295,7 +293,7 @@ public final class FederationState implements StoreState {
                         nextRevision,
                         term,
                         objects.put(key, after),
-                        history.append(event, config),
+                        history.append(event, limits()),
                         ledger.with(key, after),
                         usage.plus(key.namespace(), StorageUsage.Amount.growth(before, content)),
                         grants,
@@ -315,7 +313,7 @@ public final class FederationState implements StoreState {
                         nextRevision,
                         term,
                         objects.remove(object.key()),
-                        history.append(event, config),
+                        history.append(event, limits()),
                         ledger.with(object.key(), null),
                         usage.without(object),
                         grants,
@@ -370,9 +368,7 @@ public final class FederationState implements StoreState {
                 nextTerm,
                 objects,
                 nextHistory,
-                nextConfig.level().equals(level())
-                        ? ledger
-                        : CapacityLedger.of(objects.values(), nextConfig.level()),
+                ledger,
                 usage,
                 nextGrants,
                 nextLeases,
@@ -381,10 +377,6 @@ public final class FederationState implements StoreState {
     }
 
     private StateTransition openSession(StoreCommand.OpenSession open) {
-        if (!level().includes(open.requiredLevel())) {
-            return new StateTransition(
-                    this, new StoreResult.LevelTooLow(open.requiredLevel()), List.of());
-        }
         ClientSessions after = sessions.open(open.label(), limits());
         return new StateTransition(
                 with(after), new StoreResult.SessionOpened(after.mostRecentName()), List.of());

@@ -37,9 +37,7 @@ final class PlanCommandHandler {
         FederationState inTerm = state.atTerm(commit.term());
         CapacityLedger.PlacementUsage proposed;
         try {
-            proposed =
-                    CapacityLedger.PlacementUsage.of(
-                            Placement.read(commit.placement()), state.level());
+            proposed = CapacityLedger.PlacementUsage.of(Placement.read(commit.placement()));
         } catch (DocumentException | IllegalArgumentException | ArithmeticException e) {
             return refused(
                     inTerm,
@@ -68,8 +66,7 @@ final class PlanCommandHandler {
 
     private static List<QuotaViolation> quotaExcesses(
             FederationState state, Commit commit, CapacityLedger.PlacementUsage proposed) {
-        if (!state.level().includes(FeatureLevel.PLACEMENT_QUOTAS)
-                || !state.ledger().quotas().hasQuota(commit.key().namespace())) {
+        if (!state.ledger().quotas().hasQuota(commit.key().namespace())) {
             return List.of();
         }
         List<MemberCluster> members =

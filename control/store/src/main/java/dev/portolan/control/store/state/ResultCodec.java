@@ -38,8 +38,7 @@ final class ResultCodec {
     private static final int DONE = 11;
     private static final int REQUEST_EXPIRED = 12;
     private static final int SESSION_OPENED = 13;
-    private static final int LEVEL_TOO_LOW = 14;
-    private static final int OVER_QUOTA = 15;
+    private static final int OVER_QUOTA = 14;
 
     private ResultCodec() {}
 
@@ -74,10 +73,6 @@ final class ResultCodec {
             case StoreResult.SessionOpened opened -> {
                 out.writeTag(SESSION_OPENED);
                 out.writeString(opened.client());
-            }
-            case StoreResult.LevelTooLow levelTooLow -> {
-                out.writeTag(LEVEL_TOO_LOW);
-                out.writeNumber(levelTooLow.requiredLevel().value());
             }
         }
     }
@@ -122,7 +117,6 @@ final class ResultCodec {
             case REQUEST_EXPIRED ->
                     new StoreResult.RequestExpired(new RequestId(in.readString(), in.readLong()));
             case SESSION_OPENED -> new StoreResult.SessionOpened(in.readString());
-            case LEVEL_TOO_LOW -> new StoreResult.LevelTooLow(new FeatureLevel(in.readInt()));
             default -> throw new StateFormatException("unknown result tag " + tag);
         };
     }

@@ -24,14 +24,11 @@ import java.util.TreeMap;
  * The binary format of a {@link FederationState}. Equal states encode to identical bytes. Each
  * object version is stored once and referenced by its revision.
  *
- * <p>Any change needs a new format version, and old versions must stay readable. All nodes at the
- * same feature level can read each other's snapshots.
+ * <p>Any change needs a new format version, and released versions must stay readable. All nodes at
+ * the same feature level can read each other's snapshots.
  */
 public final class SnapshotCodec {
-    /** The first format, without feature levels, limits, or the evicted sequence of sessions. */
-    private static final int FORMAT_1 = 1;
-
-    private static final int FORMAT = 2;
+    private static final int FORMAT = 1;
 
     private SnapshotCodec() {}
 
@@ -85,29 +82,21 @@ public final class SnapshotCodec {
 
     private static FederationState read(BinaryReader in) {
         int format = in.readTag();
-        if (format < FORMAT_1 || format > FORMAT) {
+        if (format != FORMAT) {
             throw new StateFormatException(
-                    "a snapshot has format "
-                            + format
-                            + ", this version reads "
-                            + FORMAT_1
-                            + " to "
-                            + FORMAT);
+                    "a snapshot has format " + format + ", this version reads " + FORMAT);
         }
-        StateMachineConfig config =
-                format == FORMAT_1
-                        ? StateMachineConfig.initial(RetentionLimits.INITIAL)
-                        : readConfig(in);
+        StateMachineConfig config = readConfig(in);
         Revision revision = new Revision(in.readLong());
         Term term = new Term(in.readLong());
         Revision compactedRevision = new Revision(in.readLong());
         Map<Revision, StoredObject> versions = readVersions(in);
         PersistentSortedMap<ResourceKey, StoredObject> objects = readObjects(in, versions);
-        CapacityLedger ledger = CapacityLedger.of(objects.values(), config.level());
+        CapacityLedger ledger = CapacityLedger.of(objects.values());
         WatchHistory history = readHistory(in, versions, compactedRevision, config.limits());
         PersistentSortedMap<GroupName, Grant> grants = readGrants(in);
         PersistentSortedMap<String, Lease> leases = readLeases(in);
-        ClientSessions sessions = readSessions(in, versions, format);
+        ClientSessions sessions = readSessions(in, versions);
         in.expectEnd();
         return new FederationState(
                 revision,
@@ -272,21 +261,16 @@ public final class SnapshotCodec {
     }
 
     private static ClientSessions readSessions(
-            BinaryReader in, Map<Revision, StoredObject> versions, int format) {
+            BinaryReader in, Map<Revision, StoredObject> versions) {
         long tick = in.readLong();
-        long openedCount = format == FORMAT_1 ? 0 : in.readLong();
+        long openedCount = in.readLong();
         PersistentSortedMap<String, ClientSessions.Session> clients = PersistentSortedMap.empty();
         int count = in.readCount();
         for (int i = 0; i < count; i++) {
             String name = in.readString();
             long lastUsedTick = in.readLong();
             long highestSequence = in.readLong();
-            long evictedSequence =
-                    format == FORMAT_1
-                            ? Math.max(
-                                    0,
-                                    highestSequence - RetentionLimits.INITIAL.requestsPerClient())
-                            : in.readLong();
+            long evictedSequence = in.readLong();
             SequenceWindow<StoreResult> results = SequenceWindow.empty();
             int resultCount = in.readCount();
             for (int j = 0; j < resultCount; j++) {

@@ -16,7 +16,7 @@ record StateMachineConfig(
         PersistentSortedMap<String, FeatureLevel> reports,
         RetentionLimits limits) {
     static StateMachineConfig initial(RetentionLimits limits) {
-        return new StateMachineConfig(FeatureLevel.FIRST, PersistentSortedMap.empty(), limits);
+        return new StateMachineConfig(FeatureLevel.BASELINE, PersistentSortedMap.empty(), limits);
     }
 
     StateMachineConfig with(RetentionLimits newLimits) {

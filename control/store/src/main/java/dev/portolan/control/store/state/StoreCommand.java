@@ -121,9 +121,4 @@ public sealed interface StoreCommand {
      * @param label a human-readable prefix for the name
      */
     record OpenSession(String label) implements StoreCommand {}
-
-    /** Returns the lowest feature level at which this command may be proposed. */
-    default FeatureLevel requiredLevel() {
-        return this instanceof OpenSession ? FeatureLevel.CLIENT_SESSIONS : FeatureLevel.FIRST;
-    }
 }

@@ -38,8 +38,5 @@ public sealed interface StoreResult {
      */
     record SessionOpened(String client) implements StoreResult {}
 
-    /** A refusal because the command requires a feature level that is not active yet. */
-    record LevelTooLow(FeatureLevel requiredLevel) implements StoreResult {}
-
     StoreResult DONE = new Done();
 }

@@ -124,7 +124,8 @@ class BackupFileTest {
         backup(state).metadata().write(metadata);
 
         assertThat(loaded.metadata()).isEqualTo(backup(state).metadata());
-        assertThat(SnapshotCodec.encode(loaded.state())).isEqualTo(SnapshotCodec.encode(state));
+        assertThat(SnapshotCodec.encode(loaded.state()))
+                .isEqualTo(SnapshotCodec.encode(RestoredState.withoutOldVersions(state)));
         assertThat(golden()).contains(HexFormat.of().formatHex(metadata.toByteArray()));
     }
 
@@ -181,12 +182,13 @@ class BackupFileTest {
 
     private static FederationState randomState(int steps) {
         Random random = new Random(1);
-        FederationState state = FederationState.empty();
+        FederationState state =
+                FederationState.empty().apply(new StoreCommand.OpenSession("node-1")).next();
         for (int i = 1; i <= steps; i++) {
             state =
                     state.apply(
                                     new CommandRequest(
-                                            new RequestId("node-1/a", i),
+                                            new RequestId("node-1#1", i),
                                             RandomCommands.next(state, random)))
                             .next();
         }

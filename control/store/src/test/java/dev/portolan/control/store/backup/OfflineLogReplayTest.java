@@ -30,7 +30,9 @@ class OfflineLogReplayTest {
     private static final Document CONTENT = Document.parse("{}");
 
     private final OfflineLogReplay replay =
-            new OfflineLogReplay(FederationState.empty(), new LogIndex(10));
+            new OfflineLogReplay(
+                    FederationState.empty().apply(new StoreCommand.OpenSession("node-1")).next(),
+                    new LogIndex(10));
 
     @Test
     void conditionalWriteProvesOnlyItsPreconditionCommitted() {
@@ -71,7 +73,7 @@ class OfflineLogReplayTest {
     private void apply(long index, Write write) {
         CommandRequest request =
                 new CommandRequest(
-                        new RequestId("node-1/a", index),
+                        new RequestId("node-1#1", index),
                         new StoreCommand.Transact(List.of(write)));
         replay.apply(new LogIndex(index), new Term(1), CommandCodec.encode(request));
     }

@@ -60,18 +60,16 @@ class CrossJvmDeterminismIT {
         for (int i = 1; i <= COMMANDS; i++) {
             StoreCommand command =
                     switch (i) {
-                        case 1 -> new StoreCommand.ReportLevel("node", FeatureLevel.NEWEST);
-                        case SNAPSHOT_INDEX + 50 ->
-                                new StoreCommand.RaiseLevel(FeatureLevel.NEWEST, List.of("node"));
-                        case SNAPSHOT_INDEX + 51 -> new StoreCommand.OpenSession("node");
+                        case 1, 2, 3, SNAPSHOT_INDEX + 50 -> new StoreCommand.OpenSession("node");
+                        case 4 -> new StoreCommand.ReportLevel("node", FeatureLevel.NEWEST);
                         default -> RandomCommands.next(state, random);
                     };
             CommandRequest request =
-                    new CommandRequest(new RequestId("client-" + i % 3, i), command);
+                    new CommandRequest(new RequestId("node#" + (1 + i % 3), i), command);
             commands.add(CommandCodec.encode(request));
             state = state.apply(new Term(1), request).next();
         }
-        assertThat(state.level()).isEqualTo(FeatureLevel.NEWEST);
+        assertThat(state.reportedLevel("node")).contains(FeatureLevel.NEWEST);
         return commands;
     }
 

@@ -8,17 +8,14 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.resource.Write;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Optional;
 
 /**
  * Tests the memory bounds on the watch history (4 MiB here) and on the results that a session keeps
- * for deduplication (16 MiB). Each bound starts at a feature level, a version of the state
- * machine's behavior. Below that level it must not apply, or replicas would diverge during a
- * rolling upgrade.
+ * for deduplication (16 MiB).
  */
 final class BoundedMemoryTest {
     /**
@@ -31,17 +28,10 @@ final class BoundedMemoryTest {
                             .edit(root -> root.put("data", "\0".repeat(167_000)))
                             .toBytes());
 
-    @ParameterizedTest
-    @CsvSource({"3, 20, 20", "4, 4, 16"})
-    void historyAndResultsAreBoundedByTheirBytesFromLevelFour(int level, int changes, int results) {
+    @Test
+    void historyAndResultsAreBoundedByTheirBytes() {
         FederationState state =
                 FederationState.empty(RetentionLimits.INITIAL.withHistoryBytes(4 << 20))
-                        .apply(new StoreCommand.ReportLevel("node", FeatureLevel.NEWEST))
-                        .next()
-                        .apply(
-                                new StoreCommand.RaiseLevel(
-                                        new FeatureLevel(level), List.of("node")))
-                        .next()
                         .apply(new StoreCommand.OpenSession("node"))
                         .next();
         String client = state.sessions().mostRecentName();
@@ -62,21 +52,16 @@ final class BoundedMemoryTest {
             }
         }
 
-        assertThat(state.history().events()).hasSize(changes);
+        assertThat(state.history().events()).hasSize(4);
         ClientSessions.Session session = state.sessions().clients().get(client).orElseThrow();
-        assertThat(session.results().size()).isEqualTo(results);
-        assertThat(session.evictedSequence()).isEqualTo(20 - results);
+        assertThat(session.results().size()).isEqualTo(16);
+        assertThat(session.evictedSequence()).isEqualTo(4);
         assertThat(state.usage().in(StateFixtures.SHOP).objects()).isEqualTo(20);
     }
 
-    @ParameterizedTest
-    @CsvSource({"4, 20", "5, 4"})
-    void historyCountsReplacedVersionsFromLevelFive(int level, int changes) {
-        var config =
-                new StateMachineConfig(
-                        new FeatureLevel(level),
-                        PersistentSortedMap.empty(),
-                        RetentionLimits.INITIAL.withHistoryBytes(4 << 20));
+    @Test
+    void historyCountsReplacedVersions() {
+        RetentionLimits limits = RetentionLimits.INITIAL.withHistoryBytes(4 << 20);
         WatchHistory history = WatchHistory.EMPTY;
         for (int i = 1; i <= 20; i++) {
             var large =
@@ -91,8 +76,8 @@ final class BoundedMemoryTest {
                     history.append(
                             new WatchEvent(
                                     WatchEvent.Type.MODIFIED, revision, small, Optional.of(large)),
-                            config);
+                            limits);
         }
-        assertThat(history.events()).hasSize(changes);
+        assertThat(history.events()).hasSize(4);
     }
 }

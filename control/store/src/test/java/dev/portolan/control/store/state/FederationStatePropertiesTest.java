@@ -33,6 +33,7 @@ import java.util.TreeMap;
 class FederationStatePropertiesTest {
     private static final int HISTORY_LIMIT = 40;
     private static final int COMMANDS = 150;
+    private static final int SESSIONS = 3;
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     @ParameterizedTest
@@ -42,6 +43,11 @@ class FederationStatePropertiesTest {
         List<Replica> replicas = List.of(new Replica(), new Replica(), new Replica());
         List<MemoryCommandLog> logs =
                 MemoryCommandLog.createGroup(List.<StateMachine>copyOf(replicas));
+        var open =
+                new CommandRequest(new RequestId("opening", 1), new StoreCommand.OpenSession("c"));
+        for (int i = 0; i < SESSIONS; i++) {
+            logs.get(0).propose(CommandCodec.encode(open), TIMEOUT);
+        }
         List<byte[]> sent = new ArrayList<>();
         for (int i = 1; i <= COMMANDS; i++) {
             if (random.nextInt(10) == 0) {
@@ -49,7 +55,7 @@ class FederationStatePropertiesTest {
             }
             CommandRequest request =
                     new CommandRequest(
-                            new RequestId("c" + random.nextInt(3), i),
+                            new RequestId("c#" + (1 + random.nextInt(SESSIONS)), i),
                             RandomCommands.next(replicas.get(0).state, random));
             byte[] bytes =
                     random.nextInt(8) == 0 && !sent.isEmpty()
@@ -60,6 +66,7 @@ class FederationStatePropertiesTest {
         }
         logs.forEach(MemoryCommandLog::resume);
 
+        assertThat(replicas.get(0).state.size()).isPositive();
         byte[] expected = SnapshotCodec.encode(replicas.get(0).state);
         for (Replica replica : replicas) {
             assertThat(SnapshotCodec.encode(replica.state)).isEqualTo(expected);

@@ -65,7 +65,7 @@ class PlanCommandHandlerTest {
     }
 
     @Test
-    void countsNodeGroupsOnlyFromTheirFeatureLevelAndAfterASnapshot() {
+    void countsNodeGroupsAlsoAfterASnapshot() {
         var group =
                 new NodeGroup(
                         "auto",
@@ -79,9 +79,7 @@ class PlanCommandHandlerTest {
                         .edit(root ->
                                 root.withObject("/spec")
                                         .set("nodeGroups", Json.array(List.of(group)))));
-        assertThat(commit("a", "nyc=5")).isInstanceOf(Refused.class);
 
-        raiseToMemberResources();
         assertThat(commit("a", "nyc=5")).isInstanceOf(Committed.class);
 
         state = SnapshotCodec.decode(SnapshotCodec.encode(state));
@@ -90,7 +88,7 @@ class PlanCommandHandlerTest {
     }
 
     @Test
-    void recountsRequestsThatDifferByMemberWhenTheirFeatureLevelBegins() {
+    void countsRequestsThatDifferByMember() {
         put(
                 StateFixtures.placementKey("a"),
                 StateFixtures.placement("a", "fra=2", "")
@@ -98,18 +96,10 @@ class PlanCommandHandlerTest {
                                 root.withObject("/spec/clusters/0/request")
                                         .put("cpu", "3")
                                         .put("pods", "1")));
-        assertThat(commit("b", "fra=3")).isInstanceOf(Committed.class);
 
-        raiseToMemberResources();
-        assertThat(commit("b", "fra=4")).isInstanceOf(Refused.class);
+        assertThat(commit("b", "fra=3")).isInstanceOf(Refused.class);
         assertThat(commit("b", "fra=1")).isInstanceOf(Committed.class);
         assertThat(commit("b", "fra=2")).isInstanceOf(Committed.class);
-    }
-
-    private void raiseToMemberResources() {
-        FeatureLevel level = FeatureLevel.MEMBER_RESOURCES;
-        state = state.apply(new StoreCommand.ReportLevel("node", level)).next();
-        state = state.apply(new StoreCommand.RaiseLevel(level, List.of("node"))).next();
     }
 
     @Test

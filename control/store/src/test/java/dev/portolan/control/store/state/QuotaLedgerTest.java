@@ -43,13 +43,9 @@ class QuotaLedgerTest {
 
     @BeforeEach
     void createClusters() {
-        raiseLevel(FeatureLevel.PLACEMENT_QUOTAS);
         CLUSTERS.forEach(
                 name -> put(StateFixtures.clusterKey(name), StateFixtures.cluster(name, 1000, 0)));
-        createWorkloads();
-    }
 
-    private void createWorkloads() {
         List.of("a", "b", "w0", "w1", "w2", "w3", "w4")
                 .forEach(name -> put(StateFixtures.workloadKey(name), Document.parse("{}")));
     }
@@ -150,19 +146,6 @@ class QuotaLedgerTest {
                 new StoreCommand.Transact(
                         List.of(new Write.Delete(quotaKey("shop", "team"), Optional.empty()))));
         assertThat(commit("b", "fra=1")).isInstanceOf(Committed.class);
-    }
-
-    @Test
-    void enforcesQuotasOnlyFromTheirFeatureLevel() {
-        state = FederationState.empty();
-        CLUSTERS.forEach(
-                name -> put(StateFixtures.clusterKey(name), StateFixtures.cluster(name, 1000, 0)));
-        createWorkloads();
-        putQuota("team", "\"hard\": {\"cpu\": \"2\"}");
-        assertThat(commit("a", "fra=4")).isInstanceOf(Committed.class);
-
-        raiseLevel(FeatureLevel.PLACEMENT_QUOTAS);
-        assertThat(commit("a", "fra=5")).isInstanceOf(OverQuota.class);
     }
 
     @Test
@@ -278,15 +261,6 @@ class QuotaLedgerTest {
                         List.of(
                                 new Write.Delete(
                                         StateFixtures.placementKey(name), Optional.empty()))));
-    }
-
-    /**
-     * Activates a version of the state machine's behavior, as happens once all control nodes are
-     * upgraded.
-     */
-    private void raiseLevel(FeatureLevel level) {
-        apply(new StoreCommand.ReportLevel("node-1", level));
-        apply(new StoreCommand.RaiseLevel(level, List.of("node-1")));
     }
 
     private void putQuota(String name, String spec) {

@@ -35,10 +35,8 @@ class RequestDeduplicationTest {
     private final Map<String, Integer> applyCounts = new TreeMap<>();
 
     @BeforeEach
-    void enableSessions() {
+    void createObject() {
         state = state.apply(transact(Write.create(KEY, Document.parse("{}")))).next();
-        state = state.apply(new StoreCommand.ReportLevel("a", FeatureLevel.NEWEST)).next();
-        state = state.apply(new StoreCommand.RaiseLevel(FeatureLevel.NEWEST, List.of("a"))).next();
     }
 
     @ParameterizedTest
@@ -121,6 +119,19 @@ class RequestDeduplicationTest {
     }
 
     @Test
+    void sessionThatEvictsItselfStaysEvicted() {
+        String client = openSession();
+        CommandRequest first = write(client, 1);
+        apply(first);
+        openSession();
+        var oneSession = new StoreCommand.Configure(RetentionLimits.INITIAL.withRequests(9, 1));
+
+        assertThat(apply(new CommandRequest(new RequestId(client, 2), oneSession)))
+                .isEqualTo(StoreResult.DONE);
+        assertThat(apply(first)).isEqualTo(new StoreResult.RequestExpired(first.id()));
+    }
+
+    @Test
     void neverReusesSessionNames() {
         setLimits(9, 1);
         String first = openSession();
@@ -130,12 +141,11 @@ class RequestDeduplicationTest {
     }
 
     @Test
-    void openingSessionRequiresFeatureLevel() {
-        CommandRequest open =
-                new CommandRequest(new RequestId("a", 1), new StoreCommand.OpenSession("a"));
+    void refusesRequestWithoutASession() {
+        CommandRequest request = write("unknown", 1);
 
-        assertThat(FederationState.empty().apply(open).result())
-                .isEqualTo(new StoreResult.LevelTooLow(FeatureLevel.CLIENT_SESSIONS));
+        assertThat(apply(request)).isEqualTo(new StoreResult.RequestExpired(request.id()));
+        assertThat(applyCounts).isEmpty();
     }
 
     private void retry(CommandRequest request, Map<RequestId, StoreResult> firstResults) {

@@ -35,7 +35,7 @@ import java.util.Random;
  */
 class RestoredStateTest {
     private static final int STEPS = 200;
-    private static final String CLIENT = "node-1/a";
+    private static final String CLIENT = "node-1#1";
 
     @ParameterizedTest
     @MethodSource("dev.portolan.model.simulation.Seeds#all")
@@ -156,7 +156,8 @@ class RestoredStateTest {
                                         Write.create(
                                                 StateFixtures.workloadKey("once"),
                                                 Document.parse("{}")))));
-        FederationState backup = FederationState.empty().apply(request).next();
+        FederationState backup = withSession().apply(request).next();
+        assertThat(backup.size()).isEqualTo(1);
         StateTransition retried = RestoredState.from(backup, Duration.ZERO).apply(request);
 
         assertThat(retried.result()).isEqualTo(new StoreResult.RequestExpired(request.id()));
@@ -221,18 +222,18 @@ class RestoredStateTest {
 
     /** Opens a session and returns the result as text, which includes the session name. */
     private static String nextSessionName(FederationState state) {
-        FederationState withSessions =
-                state.apply(new StoreCommand.ReportLevel("node-1", FeatureLevel.NEWEST))
-                        .next()
-                        .apply(new StoreCommand.RaiseLevel(FeatureLevel.NEWEST, List.of("node-1")))
-                        .next();
-        StateTransition transition = withSessions.apply(new StoreCommand.OpenSession("node-1"));
+        StateTransition transition = state.apply(new StoreCommand.OpenSession("node-1"));
         assertThat(transition.result()).isInstanceOf(StoreResult.SessionOpened.class);
         return transition.result().toString();
     }
 
+    /** Returns an empty state with the session {@link #CLIENT}. */
+    private static FederationState withSession() {
+        return FederationState.empty().apply(new StoreCommand.OpenSession("node-1")).next();
+    }
+
     private static FederationState randomState(int steps, Random random) {
-        return applyRandomCommands(FederationState.empty().atTerm(new Term(3)), steps, random);
+        return applyRandomCommands(withSession().atTerm(new Term(3)), steps, random);
     }
 
     private static FederationState applyRandomCommands(

@@ -23,7 +23,6 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -34,8 +33,10 @@ import java.util.Optional;
  * format; add new files for a new format.
  */
 class StoredFormatsTest {
+    private static final String SESSION = "node-1#1";
+
     @Test
-    void originalCommandsMatchGoldenFile() throws IOException {
+    void commandsMatchGoldenFile() throws IOException {
         List<String> golden = goldenLines("commands-1.hex");
         List<CommandRequest> requests = requests();
 
@@ -46,62 +47,39 @@ class StoredFormatsTest {
     }
 
     @Test
-    void commandsAddedLaterMatchGoldenFile() throws IOException {
-        List<String> golden = goldenLines("commands-1b.hex");
-
-        assertThat(laterRequests().stream().map(request -> hex(CommandCodec.encode(request))))
-                .containsExactlyElementsOf(golden);
-        assertThat(golden.stream().map(line -> CommandCodec.decode(HexFormat.of().parseHex(line))))
-                .containsExactlyElementsOf(laterRequests());
-    }
-
-    @Test
-    void readsSnapshotOfFormat1() throws IOException {
-        FederationState state = apply(requests());
-        FederationState decoded =
-                SnapshotCodec.decode(
-                        HexFormat.of().parseHex(goldenLines("snapshot-1.hex").getFirst()));
-
-        assertThat(hex(SnapshotCodec.encode(decoded))).isEqualTo(hex(SnapshotCodec.encode(state)));
-        assertThat(decoded.level()).isEqualTo(FeatureLevel.FIRST);
-        assertThat(decoded.ledger().totals().values()).isEqualTo(state.ledger().totals().values());
-        assertThat(decoded.resultOf(new RequestId("node-1/a", 1)))
-                .isEqualTo(state.resultOf(new RequestId("node-1/a", 1)));
-    }
-
-    @Test
-    void snapshotOfFormat2MatchesGoldenFile() throws IOException {
-        String golden = goldenLines("snapshot-2.hex").getFirst();
-        List<CommandRequest> all = new ArrayList<>(requests());
-        all.addAll(laterRequests());
-        FederationState state = apply(all);
-
-        assertThat(hex(SnapshotCodec.encode(state))).isEqualTo(golden);
-        FederationState decoded = SnapshotCodec.decode(HexFormat.of().parseHex(golden));
-        assertThat(hex(SnapshotCodec.encode(decoded))).isEqualTo(golden);
-        assertThat(decoded.level()).isEqualTo(FeatureLevel.CLIENT_SESSIONS);
-        assertThat(decoded.limits().requestsPerClient()).isEqualTo(12);
-        assertThat(decoded.history().bytes()).isEqualTo(state.history().bytes());
-        assertThat(decoded.hasSession("node-1#1")).isTrue();
-    }
-
-    @Test
-    void snapshotWithQuotaRefusalMatchesGoldenFile() throws IOException {
+    void snapshotMatchesGoldenFile() throws IOException {
+        String golden = goldenLines("snapshot-1.hex").getFirst();
         FederationState state = stateWithQuotaRefusal();
-        String golden = goldenLines("snapshot-2b.hex").getFirst();
 
         assertThat(hex(SnapshotCodec.encode(state))).isEqualTo(golden);
         FederationState decoded = SnapshotCodec.decode(HexFormat.of().parseHex(golden));
         assertThat(hex(SnapshotCodec.encode(decoded))).isEqualTo(golden);
-        assertThat(decoded.resultOf(new RequestId("node-1#1", 4)))
+        assertThat(decoded.level()).isEqualTo(FeatureLevel.BASELINE);
+        assertThat(decoded.limits().requestsPerClient()).isEqualTo(24);
+        assertThat(decoded.history().bytes()).isEqualTo(state.history().bytes());
+        assertThat(decoded.ledger().totals().values()).isEqualTo(state.ledger().totals().values());
+        assertThat(decoded.resultOf(new RequestId(SESSION, 1)))
+                .containsInstanceOf(StoreResult.WriteResult.class)
+                .isEqualTo(state.resultOf(new RequestId(SESSION, 1)));
+        assertThat(decoded.resultOf(new RequestId(SESSION, 19)))
                 .get()
                 .extracting(result -> ((StoreResult.PlanResult) result).outcome())
                 .isInstanceOf(PlanCommitter.OverQuota.class);
     }
 
     @Test
+    void rejectsSnapshotOfNewerFormat() {
+        byte[] bytes = SnapshotCodec.encode(FederationState.empty());
+        bytes[0] = 2;
+
+        assertThatThrownBy(() -> SnapshotCodec.decode(bytes))
+                .isInstanceOf(StateFormatException.class)
+                .hasMessage("a snapshot has format 2, this version reads 1");
+    }
+
+    @Test
     void rejectsWrongLengthOrUnknownFormat() {
-        byte[] bytes = CommandCodec.encode(requests().getFirst());
+        byte[] bytes = CommandCodec.encode(requests().get(1));
 
         assertThatThrownBy(() -> CommandCodec.decode(Arrays.copyOf(bytes, bytes.length - 3)))
                 .isInstanceOf(StateFormatException.class);
@@ -137,6 +115,8 @@ class StoredFormatsTest {
                         new Term(3));
         Instant now = Instant.parse("2026-03-01T12:00:00.5Z");
         return List.of(
+                new CommandRequest(
+                        new RequestId("node-1/a", 1), new StoreCommand.OpenSession("node-1")),
                 request(1, new StoreCommand.Transact(List.of(member, workload))),
                 request(2, new StoreCommand.CommitPlan(commit)),
                 request(3, new StoreCommand.CommitPlan(tooLarge)),
@@ -193,26 +173,15 @@ class StoredFormatsTest {
                                 List.of(
                                         new Write.Delete(
                                                 StateFixtures.placementKey("gone"),
-                                                Optional.empty())))));
-    }
-
-    private static List<CommandRequest> laterRequests() {
-        return List.of(
-                request(15, new StoreCommand.ReportLevel("node-1", FeatureLevel.CLIENT_SESSIONS)),
-                request(
-                        16,
-                        new StoreCommand.RaiseLevel(
-                                FeatureLevel.CLIENT_SESSIONS, List.of("node-1"))),
-                new CommandRequest(
-                        new RequestId("node-1/b", 1), new StoreCommand.OpenSession("node-1")),
-                request(17, new StoreCommand.Configure(new RetentionLimits(100, 1 << 20, 12, 3))));
+                                                Optional.empty())))),
+                request(15, new StoreCommand.ReportLevel("node-1", FeatureLevel.BASELINE)),
+                request(16, new StoreCommand.RaiseLevel(FeatureLevel.BASELINE, List.of("node-1"))),
+                request(17, new StoreCommand.Configure(new RetentionLimits(100, 1 << 20, 24, 3))));
     }
 
     /** Returns a state whose last request planned two pods under a quota of one. */
     private static FederationState stateWithQuotaRefusal() {
-        List<CommandRequest> requests = new ArrayList<>(requests());
-        requests.addAll(laterRequests());
-        FederationState state = apply(requests);
+        FederationState state = apply(requests());
         ResourceKey quota =
                 new ResourceKey(ResourceType.PLACEMENT_QUOTAS, StateFixtures.SHOP, "team");
         Document quotaDocument =
@@ -221,19 +190,11 @@ class StoredFormatsTest {
                         {"metadata": {"name": "team", "namespace": "shop"},
                          "spec": {"hard": {"pods": "1"}, "perCluster": [{"hard": {"cpu": "1500m"}}]}}
                         """);
-        FeatureLevel level = FeatureLevel.PLACEMENT_QUOTAS;
-        List<StoreCommand> commands =
-                List.of(
-                        new StoreCommand.ReportLevel("node-1", level),
-                        new StoreCommand.RaiseLevel(level, List.of("node-1")),
-                        new StoreCommand.Transact(List.of(Write.create(quota, quotaDocument))),
-                        new StoreCommand.CommitPlan(
-                                StateFixtures.commit(state, "web", "fra=2", new Term(4))));
-        for (int i = 0; i < commands.size(); i++) {
-            RequestId id = new RequestId("node-1#1", i + 1);
-            state = state.apply(new CommandRequest(id, commands.get(i))).next();
-        }
-        return state;
+        var createQuota = new StoreCommand.Transact(List.of(Write.create(quota, quotaDocument)));
+        var plan =
+                new StoreCommand.CommitPlan(
+                        StateFixtures.commit(state, "web", "fra=2", new Term(4)));
+        return state.apply(request(18, createQuota)).next().apply(request(19, plan)).next();
     }
 
     private static FederationState apply(List<CommandRequest> requests) {
@@ -245,7 +206,7 @@ class StoredFormatsTest {
     }
 
     private static CommandRequest request(long sequence, StoreCommand command) {
-        return new CommandRequest(new RequestId("node-1/a", sequence), command);
+        return new CommandRequest(new RequestId(SESSION, sequence), command);
     }
 
     private static List<String> goldenLines(String file) throws IOException {

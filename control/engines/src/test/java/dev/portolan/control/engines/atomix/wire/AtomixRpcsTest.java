@@ -109,7 +109,7 @@ class AtomixRpcsTest {
     @Test
     void matchesGoldenFile() throws IOException {
         Properties golden = new Properties();
-        try (InputStream file = getClass().getResourceAsStream("messages-2.properties")) {
+        try (InputStream file = getClass().getResourceAsStream("messages-1.properties")) {
             assertThat(file).isNotNull();
             golden.load(new InputStreamReader(file, StandardCharsets.UTF_8));
         }
