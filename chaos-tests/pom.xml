@@ -15,6 +15,8 @@
   <description>Whole-system simulation with seeds, real processes under faults, and the repository's own rules.</description>
 
   <properties>
+    <!-- The simulations run long enough to repay the optimising compiler. -->
+    <portolan.test.jit>-XX:+TieredCompilation</portolan.test.jit>
     <!-- The end-to-end tests share one lab, which lives from the first of them to the end of the JVM. They sort last. -->
     <failsafe.runOrder>alphabetical</failsafe.runOrder>
   </properties>

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.fixture.ExternalPrograms;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /** Checks the format and types of the sources, and that they yield the committed bundle exactly. */
+@Tag("slow")
 class BundleIT {
     @Test
     void freshBuildEqualsTheCommittedBundle(@TempDir Path directory) throws Exception {

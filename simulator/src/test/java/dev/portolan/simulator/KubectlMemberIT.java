@@ -8,6 +8,7 @@ import dev.portolan.model.resource.Namespace;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Drives a simulated member cluster with the real kubectl. */
+@Tag("slow")
 class KubectlMemberIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String SHOP_MANIFEST =

@@ -16,6 +16,7 @@ import dev.portolan.model.resource.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -28,6 +29,7 @@ import java.util.function.UnaryOperator;
  * Sends the requests of {@code differential-cases.yaml} to Portolan and to a real kube-apiserver,
  * and compares status codes, causes, warnings and bodies.
  */
+@Tag("slow")
 class CrdDifferentialIT {
     @RegisterExtension static final ReferenceApiServer REFERENCE = new ReferenceApiServer();
 

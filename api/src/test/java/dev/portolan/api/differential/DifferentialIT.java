@@ -14,6 +14,7 @@ import dev.portolan.api.schema.BundledYaml;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -35,6 +36,7 @@ import java.util.regex.Pattern;
  * Every difference must be in {@code intended-differences.yaml}, and each entry of that list in
  * {@code docs/reference/api-differences.md}.
  */
+@Tag("slow")
 class DifferentialIT {
     @RegisterExtension static final ReferenceApiServer REFERENCE = new ReferenceApiServer();
 

@@ -2,10 +2,12 @@ package dev.portolan.api.kubectl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(KubectlExtension.class)
+@Tag("slow")
 class KubectlApplyIT {
     @Test
     void applyCreatesIsIdempotentAndUpdates(KubectlRunner kubectl) {

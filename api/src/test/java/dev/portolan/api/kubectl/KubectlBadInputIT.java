@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.api.TestApiServer;
 import dev.portolan.api.security.Kubeconfig;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -16,6 +17,7 @@ import java.util.Map;
  * nothing.
  */
 @ExtendWith(KubectlExtension.class)
+@Tag("slow")
 class KubectlBadInputIT {
     @Test
     void debugSaysThatEphemeralContainersAreNotServed(KubectlRunner kubectl) {

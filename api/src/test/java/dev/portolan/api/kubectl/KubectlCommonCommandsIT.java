@@ -3,6 +3,7 @@ package dev.portolan.api.kubectl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -10,6 +11,7 @@ import java.util.List;
 
 /** Table-driven tests of common kubectl commands. Each table runs in order in its own namespace. */
 @ExtendWith(KubectlExtension.class)
+@Tag("slow")
 class KubectlCommonCommandsIT {
     /** A command, whether it must succeed, and a text that its output must contain. */
     private record CommandCase(boolean succeeds, String expectedOutput, List<String> command) {

@@ -2,11 +2,13 @@ package dev.portolan.api.kubectl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Follows a custom kind through kubectl, from its definition to its deletion. */
 @ExtendWith(KubectlExtension.class)
+@Tag("slow")
 class KubectlCustomResourcesIT {
     private static final String DEFINITION =
             """

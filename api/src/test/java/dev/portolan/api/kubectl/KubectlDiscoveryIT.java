@@ -6,6 +6,7 @@ import dev.portolan.api.TestApiServer;
 import dev.portolan.api.security.Kubeconfig;
 import dev.portolan.api.security.UserIdentity;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Map;
 
 @ExtendWith(KubectlExtension.class)
+@Tag("slow")
 class KubectlDiscoveryIT {
     @Test
     void reportsVersionAndApiResources(KubectlRunner kubectl) {

@@ -3,6 +3,7 @@ package dev.portolan.api.kubectl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.Map;
 
 @ExtendWith(KubectlExtension.class)
+@Tag("slow")
 class KubectlGetIT {
     @Test
     void printsDefaultAndWideTables(KubectlRunner kubectl) {

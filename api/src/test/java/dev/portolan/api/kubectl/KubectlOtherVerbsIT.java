@@ -3,6 +3,7 @@ package dev.portolan.api.kubectl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,6 +14,7 @@ import java.util.Map;
 
 /** Tests tokens, autoscalers, events, pruning and health checks with kubectl. */
 @ExtendWith(KubectlExtension.class)
+@Tag("slow")
 class KubectlOtherVerbsIT {
     private static final String DEPLOYMENT =
             """

@@ -3,6 +3,7 @@ package dev.portolan.api.kubectl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -13,6 +14,7 @@ import java.util.List;
  * impersonation.
  */
 @ExtendWith(KubectlExtension.class)
+@Tag("slow")
 class KubectlRbacIT {
     private static final String AS_VERA = "--as=vera";
     private static final String AS_EDDA = "--as=edda --as-group=editors";

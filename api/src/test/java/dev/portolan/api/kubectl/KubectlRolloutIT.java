@@ -10,6 +10,7 @@ import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,6 +20,7 @@ import java.util.Locale;
 
 /** Tests {@code kubectl rollout history}, {@code undo} and {@code restart}. */
 @ExtendWith(KubectlExtension.class)
+@Tag("slow")
 class KubectlRolloutIT {
     private static String manifest(String kind, int release) {
         return """

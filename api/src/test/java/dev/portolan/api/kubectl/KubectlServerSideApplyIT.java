@@ -2,12 +2,14 @@ package dev.portolan.api.kubectl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 import java.util.Map;
 
 @ExtendWith(KubectlExtension.class)
+@Tag("slow")
 class KubectlServerSideApplyIT {
     private static final String TWO_KEYS =
             """

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.api.TestApiServer;
 import dev.portolan.model.fixture.ExternalPrograms;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Map;
 
 @ExtendWith(KubectlExtension.class)
+@Tag("slow")
 class KubectlUpdateDeleteIT {
     @Test
     void supportsMergeJsonAndStrategicPatches(KubectlRunner kubectl) {

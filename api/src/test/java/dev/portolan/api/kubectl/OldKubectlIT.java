@@ -8,6 +8,7 @@ import dev.portolan.model.fixture.ExternalPrograms;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Tests the commands that need OpenAPI v2, with the oldest kubectl that conda-forge has. */
+@Tag("slow")
 class OldKubectlIT {
     private static final String DEPLOYMENT =
             """

@@ -18,6 +18,7 @@ import dev.portolan.model.workload.RolloutHistory;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -38,6 +39,7 @@ import java.util.stream.Stream;
  * Sends sequences of applies, patches and updates to Portolan and to kube-apiserver, and compares
  * each response: the status code, the conflicts, the object and its managedFields.
  */
+@Tag("slow")
 class FieldManagementDifferentialIT {
     @RegisterExtension static final ReferenceApiServer REFERENCE = new ReferenceApiServer();
 

@@ -5,6 +5,7 @@ import static dev.portolan.chaos.e2e.LabFederation.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.List;
  * objects itself, because other tests share the control cluster.
  */
 @EndToEnd
+@Tag("long")
 class AdoptionIT {
     private final TestNamespace namespace;
     private final LabKubectl control;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.model.resource.Document;
 
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.regex.Pattern;
  * operator.
  */
 @EndToEnd
+@Tag("long")
 class CustomWorkloadsIT {
     private static final String KIND = "proxies.example.com";
     private static final Pattern GRANT = Pattern.compile("echo '(.*)' \\| kubectl apply -f -");

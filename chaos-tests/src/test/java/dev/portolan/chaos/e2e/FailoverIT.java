@@ -118,6 +118,7 @@ class FailoverIT {
     }
 
     @Test
+    @Tag("long")
     void movesNothingWhileOnlyTheApiServerIsUnreachable() {
         firewall("-I");
         try {
@@ -158,6 +159,7 @@ class FailoverIT {
     }
 
     @Test
+    @Tag("long")
     void movesNothingWhenTheCredentialsAreRefused() {
         LabKubectl system = federation.control().in("portolan-system");
         String secret =

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import java.util.stream.Stream;
  * pull mode.
  */
 @EndToEnd
+@Tag("long")
 class FederatedViewIT {
     private static final List<String> PODS = List.of("web-0.alpha", "web-0.beta");
     private static final String WEB =

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  * federation meanwhile.
  */
 @EndToEnd
+@Tag("long")
 class HelmChartsIT {
     private static final Logger LOG = LoggerFactory.getLogger(HelmChartsIT.class);
     private static final String NEXT_IMAGE = "localhost/portolan:next";
@@ -112,7 +113,6 @@ class HelmChartsIT {
     }
 
     @Test
-    @Tag("long")
     void onEmbeddedEngine() throws IOException {
         createVolumes();
         try (var release =

@@ -4,10 +4,12 @@ import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the CRD and the permissions of a join suffice for the inventory APIs. */
 @EndToEnd
+@Tag("long")
 class InventoryIT {
     private final LabFederation federation;
 

@@ -15,6 +15,7 @@ import java.util.List;
  * Tests that a Job runs exactly once in real member clusters, and that its status is reported back.
  */
 @EndToEnd
+@Tag("long")
 class JobsIT {
     private final TestNamespace namespace;
     private final LabKubectl control;
@@ -77,7 +78,6 @@ class JobsIT {
     }
 
     @Test
-    @Tag("long")
     void aJobRunsOnceThroughADrainARestartAndTheLossOfItsCopy(LabFederation federation) {
         placeOn("alpha");
         control.apply(job("once", "backoffLimit: 0", "sleep 30"));
@@ -98,7 +98,6 @@ class JobsIT {
     }
 
     @Test
-    @Tag("long")
     void aCronJobRunsInOneMemberAndShowsItsLastSuccess() {
         control.run(
                 "create",

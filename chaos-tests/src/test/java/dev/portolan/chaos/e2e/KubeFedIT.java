@@ -21,6 +21,7 @@ import java.util.List;
  * Runs KubeFed's manifests on real clusters. The lab has no registry, so the images are replaced.
  */
 @EndToEnd
+@Tag("long")
 class KubeFedIT {
     private static final String SYSTEM = "kube-federation-system";
     private static final String SAMPLES = "test-namespace";
@@ -71,7 +72,6 @@ class KubeFedIT {
     }
 
     @Test
-    @Tag("long")
     void runsKubeFedsSamplesOnClustersThatJoinAsInKubeFed() throws IOException {
         Path samples = ConformanceData.requireShared("data/manifests/kubefed-example");
         LabKubectl control = federation.control().in(SAMPLES);

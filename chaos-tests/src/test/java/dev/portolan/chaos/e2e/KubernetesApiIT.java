@@ -5,6 +5,7 @@ import static dev.portolan.chaos.e2e.LabFederation.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
  * control nodes.
  */
 @EndToEnd
+@Tag("long")
 class KubernetesApiIT {
     private final LabFederation federation;
     private final TestNamespace namespace;

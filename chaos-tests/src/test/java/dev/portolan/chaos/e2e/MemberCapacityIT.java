@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests node groups, and the counting of overridden requests and replicas, in real members. */
 @EndToEnd
+@Tag("long")
 class MemberCapacityIT {
     private final TestNamespace namespace;
     private final LabKubectl control;

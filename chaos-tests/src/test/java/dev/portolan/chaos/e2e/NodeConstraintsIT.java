@@ -5,10 +5,12 @@ import static dev.portolan.chaos.e2e.LabFederation.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that placement agrees with the members' own schedulers about node labels and taints. */
 @EndToEnd
+@Tag("long")
 class NodeConstraintsIT {
 
     private final LabFederation federation;

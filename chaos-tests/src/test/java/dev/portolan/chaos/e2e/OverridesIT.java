@@ -5,6 +5,7 @@ import static dev.portolan.chaos.e2e.LabFederation.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 
 /** Runs the example of docs/guides/overrides.md on real clusters. */
 @EndToEnd
+@Tag("long")
 class OverridesIT {
     private static final String IMAGE = "{.spec.template.spec.containers[0].image}";
 

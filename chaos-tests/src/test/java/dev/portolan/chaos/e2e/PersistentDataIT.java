@@ -19,6 +19,7 @@ import java.util.List;
  * no volume agent, so its workload also stays with its data.
  */
 @EndToEnd
+@Tag("long")
 class PersistentDataIT {
 
     private final LabFederation federation;
@@ -108,7 +109,6 @@ class PersistentDataIT {
     }
 
     @Test
-    @Tag("long")
     void whenDeletedRemovesTheClaimsOnlyWithTheTemplate() {
         LabKubectl gamma = startOnGamma("books", "Delete");
         eventually(() -> gamma.exec("pod/books-0", "echo order > /data/log"));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -17,6 +18,7 @@ import java.util.stream.Collectors;
  * pods.
  */
 @EndToEnd
+@Tag("long")
 class PodRefusalIT {
     private static final List<String> NAMESPACES =
             List.of("refused-quota", "refused-security", "refused-limits", "refused-webhook");

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.model.resource.Document;
 
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ import java.util.Map;
 
 /** Tests each propagation control on a namespace that {@code portolan adopt} has taken over. */
 @EndToEnd
+@Tag("long")
 class PropagationControlsIT {
     private static final String POLICY = "placementpolicy/adopted-from-alpha";
     private static final String RUNNING =

@@ -16,6 +16,7 @@ import java.util.List;
  * connections to its API server.
  */
 @EndToEnd
+@Tag("long")
 class PullModeIT {
     private final LabFederation federation;
 
@@ -72,7 +73,6 @@ class PullModeIT {
     }
 
     @Test
-    @Tag("long")
     void joinsFromPrintedManifestsAndFollowsTheLeader() throws IOException {
         unjoinKeepsTheClaimsOfAStatefulSet();
         LabKubectl beta = federation.member("beta");
@@ -107,7 +107,6 @@ class PullModeIT {
     }
 
     @Test
-    @Tag("long")
     void joinWithMissingImageReportsTheKubeletError() {
         assertThat(federation.join("beta", "--image=localhost/missing:1", "--timeout=20").err())
                 .contains("the agent cannot start", "localhost/missing:1", "--image");

@@ -55,6 +55,7 @@ class VolumeFailoverIT {
 
     @Order(0)
     @Test
+    @Tag("long")
     void aDrillStartsAnIsolatedCopyWhileThePrimaryKeepsCommitting() {
         String epoch = postgres.status("epoch");
         String started = postgres.sql("select pg_postmaster_start_time()");
@@ -132,6 +133,7 @@ class VolumeFailoverIT {
 
     @Order(2)
     @Test
+    @Tag("long")
     void keepsRunningWhileTheControlClusterHasNoMajority() {
         assumeTrue(federation.controlNodes() == 3, "needs three control nodes");
         String started = postgres.sql("select pg_postmaster_start_time()");
@@ -204,6 +206,7 @@ class VolumeFailoverIT {
 
     @Order(5)
     @Test
+    @Tag("long")
     void restoresADroppedTableAndFetchesWhatTheRestoreReplaced(@TempDir Path directory) {
         postgres.control()
                 .run(
@@ -254,6 +257,7 @@ class VolumeFailoverIT {
 
     @Order(6)
     @Test
+    @Tag("long")
     void keepsItsDataAndRunsWithoutTheGateWhenProtectionEnds() {
         postgres.unprotect();
         eventually(() ->

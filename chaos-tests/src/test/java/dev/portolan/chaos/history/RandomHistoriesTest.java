@@ -1,7 +1,6 @@
 package dev.portolan.chaos.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.portolan.chaos.history.RegisterModel.Action;
 import dev.portolan.chaos.history.RegisterModel.Action.CompareAndSet;
@@ -48,9 +47,14 @@ class RandomHistoriesTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void rejectsInjectedStaleRead(long seed) {
-        List<ClientOperation<Action>> history = randomHistory(seed, 120, 6);
-        List<List<ClientOperation<Action>>> variants = staleReadVariants(history);
-        assumeThat(variants).isNotEmpty();
+        // A few histories have no read that could be stale.
+        List<List<ClientOperation<Action>>> variants =
+                LongStream.iterate(seed, next -> next + 1_000_000)
+                        .limit(10)
+                        .mapToObj(next -> staleReadVariants(randomHistory(next, 120, 6)))
+                        .filter(found -> !found.isEmpty())
+                        .findFirst()
+                        .orElseThrow();
         List<ClientOperation<Action>> chosen = variants.get((int) (seed % variants.size()));
         assertThat(checker.check(chosen))
                 .isInstanceOf(LinearizabilityVerdict.NotLinearizable.class);

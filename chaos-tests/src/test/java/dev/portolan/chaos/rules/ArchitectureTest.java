@@ -18,6 +18,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.Location;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,6 +46,7 @@ import java.util.stream.Stream;
  * Enforces the module dependencies and purity rules of docs/architecture.md on the compiled main
  * classes of all modules.
  */
+@Tag("slow")
 class ArchitectureTest {
     /** Kubernetes terms that are exempt from the ban on vague type names. */
     private static final Set<String> KUBERNETES_TERMS = Set.of("FieldManager");

@@ -29,6 +29,7 @@ import dev.portolan.scheduler.loop.step.SchedulingEffect;
 import dev.portolan.scheduler.loop.step.SchedulingInput;
 import dev.portolan.scheduler.loop.whatif.DecisionReplayer;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,7 @@ import java.util.Random;
  * scheduled together and competed for scarce capacity.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 final class DecisionReplayScenarioTest {
     private static final Namespace SHOP = new Namespace("shop");
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");

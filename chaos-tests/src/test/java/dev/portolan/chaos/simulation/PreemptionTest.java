@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -71,6 +72,7 @@ final class PreemptionTest {
      */
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("slow")
     void preemptorGetsNominatedCapacityEvenIfVictimCommitFails(long seed) {
         ScenarioHarness.run(
                 EnabledFaults.only(

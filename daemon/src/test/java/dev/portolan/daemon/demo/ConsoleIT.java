@@ -49,6 +49,7 @@ import java.util.Map;
 
 /** Tests the web console on the demo: its access rules over HTTP, and its pages in Chromium. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
 class ConsoleIT {
     private static final int NETWORK_OCTET = 77;
     private static final String FRONTEND = "frontend.boutique.svc.clusterset.local";

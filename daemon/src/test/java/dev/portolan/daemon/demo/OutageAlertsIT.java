@@ -43,7 +43,6 @@ import java.util.concurrent.TimeUnit;
  * about a minute, so each rule waits as many seconds as it would wait minutes; the expressions are
  * unchanged.
  */
-@Tag("slow")
 @Tag("long")
 class OutageAlertsIT {
     private static final int NETWORK_OCTET = 72;

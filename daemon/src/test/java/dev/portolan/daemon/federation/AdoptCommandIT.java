@@ -25,6 +25,7 @@ import dev.portolan.simulator.SimulatedFleetSpec;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import java.util.stream.Stream;
 
 /** Tests {@code portolan adopt} against two simulated members. */
 @Timeout(200)
+@Tag("slow")
 class AdoptCommandIT {
     private static final int NETWORK_OCTET = 113;
     private static final String POLICY = "adopted-from-aws-frankfurt";

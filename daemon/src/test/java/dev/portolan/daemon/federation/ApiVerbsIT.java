@@ -6,6 +6,7 @@ import dev.portolan.model.workload.RolloutHistory;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 
 /** Tests that the objects which the control cluster makes for itself work, and stay there. */
 @Timeout(200)
+@Tag("slow")
 class ApiVerbsIT {
     private static final int NETWORK_OCTET = 83;
 

@@ -7,6 +7,7 @@ import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.model.fixture.LoopbackPorts;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import java.util.jar.JarFile;
 
 /** Runs the packaged daemon, and checks that only the atomix engine loads Atomix and Kryo. */
 @Timeout(180)
+@Tag("slow")
 class AtomixLoadingIT {
     private static final Path JAR =
             Path.of(System.getProperty("portolan.target", "target"), "portolan.jar");

@@ -13,6 +13,7 @@ import dev.portolan.simulator.SimulatedFleetSpec;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
  * one clear message and leave existing objects unchanged.
  */
 @Timeout(200)
+@Tag("slow")
 class BadInputIT {
     private static final int NETWORK_OCTET = 33;
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(30);

@@ -32,6 +32,7 @@ import io.vertx.core.Vertx;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,6 +54,7 @@ import java.util.function.Function;
  * authenticate as the same user, or all fail.
  */
 @Timeout(120)
+@Tag("slow")
 class CliKubeconfigIT {
     private static final String REFUSED = "refused";
     private static final String REVIEWS_PATH = "/apis/authentication.k8s.io/v1/selfsubjectreviews";

@@ -14,6 +14,7 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.simulator.SimulatedCluster;
 import dev.portolan.simulator.SimulatedFleetSpec;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -24,6 +25,7 @@ import java.util.List;
 
 /** Tests the example of a custom workload against simulated members, which have no operator. */
 @Timeout(200)
+@Tag("slow")
 class CustomWorkloadFailoverIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int NETWORK_OCTET = 72;

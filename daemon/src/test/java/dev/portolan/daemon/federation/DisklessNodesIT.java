@@ -26,6 +26,7 @@ import io.vertx.core.Vertx;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +46,7 @@ import java.util.Map;
  * Helm chart.
  */
 @Timeout(240)
+@Tag("slow")
 class DisklessNodesIT {
     private static final int NETWORK_OCTET = 61;
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(90);

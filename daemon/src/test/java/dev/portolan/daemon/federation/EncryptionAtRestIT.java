@@ -21,6 +21,7 @@ import dev.portolan.model.resource.Document;
 import io.vertx.core.Vertx;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,7 @@ import java.util.stream.Stream;
  * files for plaintext Secret values.
  */
 @Timeout(180)
+@Tag("slow")
 class EncryptionAtRestIT {
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
     private static final String KEY_FILE = "pki/secrets.keyset";

@@ -27,6 +27,7 @@ import dev.portolan.model.resource.Revision;
 import io.vertx.core.Vertx;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +45,7 @@ import java.util.Map;
  * Follows "Move to another engine" of docs/guides/backup.md, from each engine to each other one.
  */
 @Timeout(300)
+@Tag("slow")
 class EngineMigrationIT {
     private static final List<Engine> ROUTE =
             List.of(EMBEDDED, ETCD, ATOMIX, EMBEDDED, ATOMIX, ETCD, EMBEDDED);

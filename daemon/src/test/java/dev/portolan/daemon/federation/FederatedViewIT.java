@@ -10,6 +10,7 @@ import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Write;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import java.util.List;
 
 /** Tests the federated view with the real kubectl against simulated members. */
 @Timeout(200)
+@Tag("slow")
 class FederatedViewIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int NETWORK_OCTET = 83;

@@ -3,6 +3,7 @@ package dev.portolan.daemon.federation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /** Follows docs/guides/cluster-inventory.md with kubectl. */
+@Tag("slow")
 class InventoryGuideIT {
     @Test
     void theExamplesAccountReadsValidProfilesAndNoSecrets(@TempDir Path home) throws Exception {

@@ -23,6 +23,7 @@ import dev.portolan.simulator.cluster.SimulatedMemberSpec;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -42,6 +43,7 @@ import java.util.stream.Stream;
  * own, and cluster2 joins through a KubeFedCluster.
  */
 @Timeout(300)
+@Tag("slow")
 class KubeFedIT {
     private static final int NETWORK_OCTET = 113;
     private static final String TYPES = "/apis/types.kubefed.io/v1beta1/namespaces/";

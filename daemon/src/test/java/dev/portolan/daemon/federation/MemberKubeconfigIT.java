@@ -11,6 +11,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.simulator.SimulatedCluster;
 import dev.portolan.simulator.SimulatedFleetSpec;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import java.time.Duration;
  * federation systems do.
  */
 @Timeout(200)
+@Tag("slow")
 class MemberKubeconfigIT {
     private static final int NETWORK_OCTET = 35;
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(30);

@@ -7,6 +7,7 @@ import dev.portolan.daemon.Portolan;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.model.resource.Namespace;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** Follows docs/guides/overrides.md with kubectl and {@code portolan diff}. */
+@Tag("slow")
 class OverridesGuideIT {
     @TempDir Path home;
 

@@ -2,6 +2,7 @@ package dev.portolan.daemon.federation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Applies the example files of docs/guides/placement.md with kubectl. */
+@Tag("slow")
 class PlacementExamplesIT {
     private static final String SHARES = "{.spec.clusters[*].replicas}";
 

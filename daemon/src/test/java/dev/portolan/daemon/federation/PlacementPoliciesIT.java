@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
  * schedulers. Each case applies a policy with the real kubectl and checks the resulting Placement.
  */
 @Timeout(200)
+@Tag("slow")
 class PlacementPoliciesIT {
     private static final int NETWORK_OCTET = 53;
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(30);

@@ -12,6 +12,7 @@ import dev.portolan.simulator.SimulatedFleetSpec;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import java.util.Optional;
 
 /** Tests a PlacementQuota across two member clusters, through kubectl. */
 @Timeout(200)
+@Tag("slow")
 class PlacementQuotaIT {
     private static final int NETWORK_OCTET = 38;
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(30);

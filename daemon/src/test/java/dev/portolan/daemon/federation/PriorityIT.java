@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
  * six cores, so only a few fit in the member clusters.
  */
 @Timeout(200)
+@Tag("slow")
 class PriorityIT {
     private static final int NETWORK_OCTET = 51;
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(30);

@@ -27,6 +27,7 @@ import dev.portolan.simulator.SimulatedFleetSpec;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import java.util.List;
 
 /** Tests suspension, keeping, drift rules and the start order against two simulated members. */
 @Timeout(200)
+@Tag("slow")
 class PropagationControlsIT {
     private static final int NETWORK_OCTET = 112;
     private static final String LONDON = "gcp-london";

@@ -21,6 +21,7 @@ import io.vertx.core.Vertx;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,7 @@ import java.util.SplittableRandom;
  * plugin.
  */
 @Timeout(300)
+@Tag("slow")
 class RealKubernetesIT {
     private static final int NETWORK_OCTET = 37;
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);

@@ -19,6 +19,7 @@ import dev.portolan.simulator.SimulatedFleetSpec;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.xbill.DNS.Record;
@@ -38,6 +39,7 @@ import java.util.TreeMap;
  * test adds the placement policies and ServiceExports.
  */
 @Timeout(300)
+@Tag("slow")
 class RealManifestsIT {
     private static final int NETWORK_OCTET = 31;
     private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(2);

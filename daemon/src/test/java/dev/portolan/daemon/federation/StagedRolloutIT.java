@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -31,6 +32,7 @@ import java.util.stream.IntStream;
 /** Tests staged rollouts on three simulated members, the first of which is the canary. */
 @Timeout(200)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
 class StagedRolloutIT {
     private static final int NETWORK_OCTET = 130;
     private static final String AWAITS_APPROVAL = "production of version 2 waits for an approval";

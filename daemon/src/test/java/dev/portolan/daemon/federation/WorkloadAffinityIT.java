@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 
 /** Tests workload affinity and anti-affinity in a running federation, through the real kubectl. */
 @Timeout(200)
+@Tag("slow")
 class WorkloadAffinityIT {
     private static final int NETWORK_OCTET = 47;
     private static final String CLUSTERS_JSON_PATH = "{.spec.clusters[*].cluster}";

@@ -7,6 +7,7 @@ import dev.portolan.daemon.Portolan;
 import dev.portolan.model.fixture.ExternalPrograms;
 
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import java.util.stream.IntStream;
 
 /** Tests that a flood of new names cannot make the resolver's caches fill a heap of 24 MiB. */
 @Timeout(180)
+@Tag("slow")
 class SmallHeapIT {
     @TempDir private Path directory;
 

@@ -13,6 +13,7 @@ import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.model.fixture.LoopbackPorts;
 import dev.portolan.model.resource.Document;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import java.util.Map;
 
 /** Tests the JSON log format with the shipped logging configuration. */
 @Timeout(120)
+@Tag("slow")
 class JsonLogsIT {
     @TempDir private Path directory;
 

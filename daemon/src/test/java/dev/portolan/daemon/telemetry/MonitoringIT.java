@@ -25,6 +25,7 @@ import dev.portolan.simulator.SimulatedFleetSpec;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +50,7 @@ import java.util.stream.Collectors;
  * {@code OutageAlertsIT} adds the alerts and the recovery dashboard.
  */
 @Timeout(240)
+@Tag("slow")
 class MonitoringIT {
     private static final int NETWORK_OCTET = 71;
     private static final Duration TIMEOUT = Duration.ofSeconds(90);

@@ -14,6 +14,7 @@ import dev.portolan.model.fixture.PrometheusScraper;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import java.util.List;
 
 /** Checks that a Grafana dashboard for CoreDNS works with this server's metrics. */
 @Timeout(120)
+@Tag("slow")
 class DashboardsIT {
     private static final String COREFILE =
             """

@@ -13,6 +13,7 @@ import dev.portolan.model.fixture.LoopbackPorts;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import java.util.SplittableRandom;
  * tests also run with the {@code strict} directive, which follows the RFCs where CoreDNS does not.
  */
 @Timeout(180)
+@Tag("slow")
 class DnssecValidationIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
 

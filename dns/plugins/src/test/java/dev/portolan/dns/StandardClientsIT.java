@@ -1,8 +1,8 @@
 package dev.portolan.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.fixture.DnsTestFederation;
@@ -16,6 +16,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import java.util.SplittableRandom;
 
 /** Tests the server with unmodified clients: libc, nslookup, dnsperf and Prometheus. */
 @Timeout(120)
+@Tag("slow")
 class StandardClientsIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     @TempDir private Path directory;
@@ -84,9 +86,9 @@ class StandardClientsIT {
         ExternalPrograms.require("mount");
         ExternalPrograms.require("getent");
 
-        assumeThat(System.getProperty("user.name"))
-                .as("port 53 and another resolv.conf need root")
-                .isEqualTo("root");
+        assumeTrue(
+                System.getProperty("user.name").equals("root"),
+                "needs root, for port 53 and another resolv.conf");
         Path file =
                 Files.writeString(
                         directory.resolve("resolv.conf"),

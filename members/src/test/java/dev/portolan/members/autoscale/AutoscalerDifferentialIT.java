@@ -45,9 +45,8 @@ import java.util.stream.Stream;
  * random pods whose usage a fake metrics API serves. Portolan gets the same pods spread over two
  * members.
  */
-@Tag("slow")
-@Tag("long")
 @Timeout(300)
+@Tag("long")
 class AutoscalerDifferentialIT {
     private static final int CASES = 60;
     private static final String AUTOSCALERS =

@@ -22,6 +22,7 @@ import dev.portolan.model.resource.Document;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,7 @@ import java.util.stream.Stream;
  * <p>Run it against a fresh kube-apiserver. After its last policy with ConfigMap parameters is
  * deleted, version 1.34 sees no new ConfigMaps as parameters until it restarts.
  */
+@Tag("slow")
 final class AdmissionDifferentialIT {
     @RegisterExtension static final ReferenceApiServer REFERENCE = new ReferenceApiServer();
 

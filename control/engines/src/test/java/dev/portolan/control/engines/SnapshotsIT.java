@@ -15,6 +15,7 @@ import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.Write;
 
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,6 +72,7 @@ class SnapshotsIT {
     }
 
     @Test
+    @Tag("slow")
     void laggingFollowerFetchesSnapshotFile() {
         try (LocalControlCluster cluster = start(3)) {
             cluster.awaitReady(TIMEOUT);

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.model.fixture.ExternalPrograms;
 
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 
 /** Runs the engine contract on the etcd engine, with a real etcd. */
+@Tag("slow")
 class ThreeNodesOnEtcdIT extends LogEngineContract {
     @TempDir private static Path etcdDirectory;
     private LocalEtcdCluster etcd;

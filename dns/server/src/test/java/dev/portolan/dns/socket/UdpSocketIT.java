@@ -2,7 +2,7 @@ package dev.portolan.dns.socket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -177,9 +177,9 @@ class UdpSocketIT {
         ExternalPrograms.require("bash");
         ExternalPrograms.require("ip");
 
-        assumeThat(System.getProperty("user.name"))
-                .as("a network namespace requires root")
-                .isEqualTo("root");
+        assumeTrue(
+                System.getProperty("user.name").equals("root"),
+                "needs root, for a network namespace");
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         return DnsTools.run(
                 "unshare",

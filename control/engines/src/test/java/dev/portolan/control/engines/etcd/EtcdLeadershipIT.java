@@ -39,6 +39,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** Tests leases, leadership and the list of nodes with a real etcd. */
+@Tag("slow")
 class EtcdLeadershipIT {
     @TempDir private Path directory;
 

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Tests when a node keeps its leases in a real etcd, and what waits for a node that has not. */
+@Tag("slow")
 class EtcdLeasesIT {
     /** Longer than a lease of 2 s and etcd's delay in revoking it, and than a loop's interval. */
     private static final Duration OBSERVATION = Duration.ofSeconds(3);

@@ -22,6 +22,7 @@ import java.util.List;
 
 /** Tests that a node refuses a prefix that it must not use, and writes nothing to it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class EtcdRefusalsIT {
     private EtcdTestbed bed;
 

@@ -42,6 +42,7 @@ import java.util.stream.Stream;
  * Tests that no node mixes two histories, and no revision gets a second meaning, after etcd is
  * restored.
  */
+@Tag("slow")
 class EtcdRestoreIT {
     private static final long JUMP = 1L << 20;
 

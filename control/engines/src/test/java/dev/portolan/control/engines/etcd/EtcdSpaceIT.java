@@ -39,6 +39,7 @@ import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 
 /** Tests snapshots, compaction and the quota with a real etcd. */
+@Tag("slow")
 class EtcdSpaceIT {
     private static final int VALUE_BYTES = 200_000;
 

@@ -29,6 +29,7 @@ import java.util.Optional;
 
 /** Tests mutual TLS with a real etcd, with keys in the formats that openssl and kubeadm write. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class EtcdTlsIT {
     private Path directory;
     private EtcdTestbed bed;
