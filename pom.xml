@@ -783,6 +783,10 @@
                 <artifactId>vertx-grpc-protoc-plugin2</artifactId>
                 <version>${vertx-grpc.version}</version>
                 <mainClass>io.vertx.grpc.plugin.VertxGrpcGenerator</mainClass>
+                <jvmArgs>
+                  <jvmArg>--sun-misc-unsafe-memory-access=allow</jvmArg>
+                  <jvmArg>-XX:TieredStopAtLevel=1</jvmArg>
+                </jvmArgs>
               </protocPlugin>
             </protocPlugins>
           </configuration>

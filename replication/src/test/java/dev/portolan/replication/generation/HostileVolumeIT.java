@@ -7,6 +7,7 @@ import static dev.portolan.replication.generation.StoreFixture.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.portolan.model.fixture.ExternalPrograms;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -92,6 +93,7 @@ class HostileVolumeIT {
 
     @Test
     void theStoreHoldsNoSetuidFileAndNoNode() throws IOException {
+        ExternalPrograms.require("find");
         shell(
                 fixture.volume,
                 "echo x > su; chmod 6777 su; ln su again; mkfifo p; ln p q; mknod null c 1 3 ||"
