@@ -5,7 +5,6 @@ import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
-import org.bouncycastle.util.io.pem.PemReader;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -20,6 +19,8 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -31,6 +32,10 @@ import javax.net.ssl.TrustManagerFactory;
 public final class Pem {
     private static final Base64.Encoder BASE64_ENCODER =
             Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII));
+
+    /** Also matches a block without its last line, so that the parser rejects it. */
+    private static final Pattern CERTIFICATE_BLOCK =
+            Pattern.compile("(?m)^-----BEGIN CERTIFICATE-----[^-]*(-----END CERTIFICATE-----)?");
 
     private Pem() {}
 
@@ -50,19 +55,14 @@ public final class Pem {
     /** Parses all certificates and skips other blocks. Fails if there is no certificate. */
     public static List<X509Certificate> parseCertificates(String sourceName, String pem) {
         List<X509Certificate> certificates = new ArrayList<>();
-        try (var reader = new PemReader(new StringReader(pem))) {
-            for (var block = reader.readPemObject();
-                    block != null;
-                    block = reader.readPemObject()) {
-                if (block.getType().equals("CERTIFICATE")) {
-                    certificates.add(
-                            (X509Certificate)
-                                    CertificateFactory.getInstance("X.509")
-                                            .generateCertificate(
-                                                    new ByteArrayInputStream(block.getContent())));
-                }
+        // Bouncy Castle's jar is signed, and its verification would cost every command 0.2 s.
+        try {
+            var factory = CertificateFactory.getInstance("X.509");
+            for (Matcher block = CERTIFICATE_BLOCK.matcher(pem); block.find(); ) {
+                var text = new ByteArrayInputStream(block.group().getBytes(StandardCharsets.UTF_8));
+                certificates.add((X509Certificate) factory.generateCertificate(text));
             }
-        } catch (IOException | GeneralSecurityException | IllegalStateException e) {
+        } catch (GeneralSecurityException e) {
             throw new PemException(sourceName + ": is not a readable PEM certificate", e);
         }
         if (certificates.isEmpty()) {
