@@ -36,9 +36,11 @@ import dev.portolan.model.cluster.ClusterName;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ScopeType;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The main class of the {@code portolan} command. It also runs as {@code kubectl portolan} when
@@ -89,6 +91,38 @@ public final class Portolan {
     private Portolan() {}
 
     public static void main(String[] arguments) {
+        int exitCode = run(arguments);
+        // Returning is faster, because System.exit searches every jar for a logger.
+        if (exitCode != ExitCode.SUCCESS.value() || fixedAnswer(arguments).isEmpty()) {
+            System.exit(exitCode);
+        }
+    }
+
+    /** Runs a command line, and returns its exit code. */
+    static int run(String... arguments) {
+        Optional<String> answer = fixedAnswer(arguments);
+        answer.ifPresent(System.out::print);
+        int exitCode = answer.isPresent() ? ExitCode.SUCCESS.value() : execute(arguments);
+        if (exitCode == ExitCode.SUCCESS.value() && System.out.checkError()) {
+            System.err.println("error: cannot write to standard output");
+            return ExitCode.OUTPUT_LOST.value();
+        }
+        return exitCode;
+    }
+
+    /**
+     * Returns the output of a command line that needs no parser. Starting picocli takes 0.2 s,
+     * because its class files are too old for the AOT cache.
+     */
+    private static Optional<String> fixedAnswer(String[] arguments) {
+        return switch (arguments.length == 1 ? arguments[0] : "") {
+            case "-h", "--help", "help" -> Optional.of(RootHelp.TEXT);
+            case "-V", "--version" -> Optional.of(VersionProvider.line() + "\n");
+            default -> Optional.empty();
+        };
+    }
+
+    private static int execute(String[] arguments) {
         reserveCarrierThreads();
         JdkLogBridge.register();
         // Otherwise picocli opens every jar on the class path at startup to look for Groovy.
@@ -98,15 +132,9 @@ public final class Portolan {
             Thread.ofPlatform().daemon().name("sockets").start(UdpSocket::warmUp);
         }
         var failures = new FailureReporter();
-        int exitCode =
-                commandLine(commandsToLoad(arguments), failures)
-                        .setExecutionStrategy(failures::executeWithoutLog)
-                        .execute(arguments);
-        if (exitCode == ExitCode.SUCCESS.value() && System.out.checkError()) {
-            System.err.println("error: cannot write to standard output");
-            exitCode = ExitCode.OUTPUT_LOST.value();
-        }
-        System.exit(exitCode);
+        return commandLine(commandsToLoad(arguments), failures)
+                .setExecutionStrategy(failures::executeWithoutLog)
+                .execute(arguments);
     }
 
     private static ClusterName parseClusterName(String text) {
@@ -127,11 +155,17 @@ public final class Portolan {
     }
 
     /**
-     * Returns the subcommands to register. {@code portolan dns} loads only itself, because
-     * introspecting all commands takes as long as starting the resolver.
+     * Returns the subcommands to register: only the one that runs, because introspecting all takes
+     * half a second. Help, completion and the suggestions for an unknown name need all.
      */
-    private static List<Class<?>> commandsToLoad(String[] arguments) {
-        return isDnsCommand(arguments) ? List.of(DnsCommand.class) : COMMANDS;
+    static List<Class<?>> commandsToLoad(String... arguments) {
+        String name = arguments.length == 0 ? "" : arguments[0];
+        return COMMANDS.stream()
+                .filter(type -> type != HelpCommand.class && type != CompletionCommand.class)
+                .filter(type -> type.getAnnotation(Command.class).name().equals(name))
+                .findFirst()
+                .map(List::<Class<?>>of)
+                .orElse(COMMANDS);
     }
 
     private static CommandLine commandLine(List<Class<?>> commands, FailureReporter failures) {
@@ -140,7 +174,10 @@ public final class Portolan {
         commands.forEach(commandLine::addSubcommand);
         commandLine.registerConverter(ClusterName.class, Portolan::parseClusterName);
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
-
+        commandLine.getHelpSectionMap().clear();
+        commandLine
+                .getHelpSectionMap()
+                .put(UsageMessageSpec.SECTION_KEY_HEADER, _ -> RootHelp.TEXT);
         commandLine.setExecutionStrategy(failures);
         return commandLine;
     }

@@ -8,6 +8,10 @@ import picocli.CommandLine.IVersionProvider;
 final class VersionProvider implements IVersionProvider {
     @Override
     public String[] getVersion() {
-        return new String[] {"portolan " + PortolanVersion.CURRENT};
+        return new String[] {line()};
+    }
+
+    static String line() {
+        return "portolan " + PortolanVersion.CURRENT;
     }
 }

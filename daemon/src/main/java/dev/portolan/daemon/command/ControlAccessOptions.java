@@ -5,6 +5,10 @@ import dev.portolan.daemon.client.UserKubeconfig;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
+import java.security.GeneralSecurityException;
+import java.security.KeyPairGenerator;
+import java.security.spec.ECGenParameterSpec;
+
 /**
  * The options that select a control cluster and the credentials for it. Subcommands inherit them.
  */
@@ -38,7 +42,22 @@ final class ControlAccessOptions {
      * @throws dev.portolan.daemon.client.ClientException if it is missing or unreadable
      */
     UserKubeconfig kubeconfig() {
+        Thread.ofPlatform().daemon().name("tls-warm-up").start(ControlAccessOptions::warmUpTls);
         return UserKubeconfig.find(kubeconfig, context, System.getenv());
+    }
+
+    /**
+     * Makes the JDK compute its table for the curve P-256, which delays the first handshake by 0.1
+     * s.
+     */
+    private static void warmUpTls() {
+        try {
+            var generator = KeyPairGenerator.getInstance("EC");
+            generator.initialize(new ECGenParameterSpec("secp256r1"));
+            var _ = generator.generateKeyPair();
+        } catch (GeneralSecurityException _) {
+            // The handshake chooses another curve, or reports the failure.
+        }
     }
 
     /** Returns the port of the gRPC API. The host is that of the kubeconfig's server. */

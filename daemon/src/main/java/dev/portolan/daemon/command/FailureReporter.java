@@ -6,6 +6,8 @@ import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.ClientException.Reason;
 import dev.portolan.model.cluster.MemberException;
 
+import org.slf4j.helpers.NOP_FallbackServiceProvider;
+
 import picocli.CommandLine;
 import picocli.CommandLine.ExecutionException;
 import picocli.CommandLine.IExecutionStrategy;
@@ -56,6 +58,12 @@ public final class FailureReporter implements IExecutionStrategy {
         if (!stackTrace
                 && parsed.asCommandLineList().getLast().getCommandSpec().findOption("--output")
                         != null) {
+            if (System.getProperty("portolan.log.level") == null
+                    && System.getProperty("portolan.log.libraries") == null) {
+                // Skips Logback's configuration.
+                System.setProperty("slf4j.provider", NOP_FallbackServiceProvider.class.getName());
+                System.setProperty("slf4j.internal.verbosity", "WARN");
+            }
             System.getProperties().putIfAbsent("portolan.log.level", "OFF");
             System.getProperties().putIfAbsent("portolan.log.libraries", "OFF");
         }
