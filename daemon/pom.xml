@@ -15,6 +15,7 @@
   <description>The composition root and the command line.</description>
 
   <properties>
+    <maven.build.timestamp.format>yyyy-MM-dd'T'HH:mm:ss.SSSX</maven.build.timestamp.format>
     <portolan.it.forks>3</portolan.it.forks>
     <portolan.it.jit>${portolan.test.jit}</portolan.it.jit>
   </properties>
@@ -232,7 +233,6 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
-              <overWriteSnapshots>true</overWriteSnapshots>
               <overWriteIfNewer>true</overWriteIfNewer>
               <useBaseVersion>true</useBaseVersion>
             </configuration>
@@ -246,6 +246,45 @@
             <configuration>
               <includeScope>provided</includeScope>
               <outputDirectory>${project.build.directory}/lib/atomix</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Writes target/portolan-cli.aot. Commands work without this AOT cache, so only CommandCacheIT fails if it is missing. -->
+            <id>cli-cache</id>
+            <phase>package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>bash</executable>
+              <arguments>
+                <argument>${maven.multiModuleProjectDirectory}/deploy/class-archive</argument>
+                <argument>--cli</argument>
+                <argument>${project.build.directory}/portolan.jar</argument>
+              </arguments>
+              <successCodes>0,1</successCodes>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- ./portolan builds again if a source is newer than this file, which is dated to the start of the build. -->
+            <id>mark-built</id>
+            <phase>package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>touch</executable>
+              <arguments>
+                <argument>-d</argument>
+                <argument>${maven.build.timestamp}</argument>
+                <argument>${project.build.directory}/portolan.built</argument>
+              </arguments>
             </configuration>
           </execution>
         </executions>

@@ -16,7 +16,8 @@ esac
 readonly MODULES=java.base,java.logging,java.management,java.naming,java.net.http,java.sql,java.xml,jdk.httpserver,jdk.management,jdk.naming.dns,jdk.net,jdk.unsupported
 
 # A fixed order, owner and time, so that an archive's digest depends only on its content.
-readonly TAR_OPTIONS=(--sort=name --mtime=2026-01-01T00:00:00Z --owner=0 --group=0 --numeric-owner --mode=a+rX)
+readonly TAR_MTIME=2026-01-01T00:00:00Z
+readonly TAR_OPTIONS=(--sort=name "--mtime=$TAR_MTIME" --owner=0 --group=0 --numeric-owner --mode=a+rX)
 
 # Writes a Java runtime with only the modules that Portolan needs.
 link_runtime() { # DIRECTORY [JLINK_OPTION ...]

@@ -32,7 +32,8 @@ class ReleaseFilesIT {
     @Test
     void releaseScriptsPassShellcheck() throws Exception {
         shell().run(
-                        "cd \"$2\" && \"$1\" -x scripts/release deploy/build-image deploy/bin/*",
+                        "cd \"$2\" && \"$1\" -x scripts/release deploy/build-image deploy/bin/*"
+                                + " portolan deploy/jvm/run deploy/class-archive",
                         ExternalPrograms.require("shellcheck"),
                         ROOT);
     }

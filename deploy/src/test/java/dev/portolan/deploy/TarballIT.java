@@ -45,7 +45,7 @@ class TarballIT {
                 (cd "${1%/*}" && sha256sum --check SHA256SUMS)
                 mkdir "$2" path
                 tar -xzf "$1" -C "$2" --strip-components=1
-                ln -s "../${2##*/}"/bin/{portolan,kubectl-portolan,kubectl_complete-portolan} $(type -P bash dirname find readlink) path
+                ln -s "../${2##*/}"/bin/{portolan,kubectl-portolan,kubectl_complete-portolan} $(type -P bash dirname readlink) path
                 ln -s "$3" path/kubectl
                 """,
                 Path.of(System.getProperty("portolan.tarball")).toAbsolutePath(),
@@ -62,6 +62,12 @@ class TarballIT {
         assertThat(home.resolve("share/bash-completion/completions/portolan"))
                 .content()
                 .isEqualTo(user.run("portolan completion"));
+    }
+
+    @Test
+    void commandsStartFromTheAotCache() throws Exception {
+        assertThat(user.run("PORTOLAN_OPTS=-Xlog:class+load portolan status --help"))
+                .contains("dev.portolan.daemon.Portolan source: shared objects file");
     }
 
     @Test
