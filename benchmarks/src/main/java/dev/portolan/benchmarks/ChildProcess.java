@@ -104,7 +104,8 @@ public final class ChildProcess implements AutoCloseable {
         }
     }
 
-    private String readOutput() {
+    /** Returns the output so far. */
+    public String readOutput() {
         try {
             return new String(Files.readAllBytes(output), StandardCharsets.UTF_8);
         } catch (IOException e) {

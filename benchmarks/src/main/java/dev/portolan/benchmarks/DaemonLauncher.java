@@ -106,7 +106,10 @@ public record DaemonLauncher(Path directory, String node) {
         var _ = ToolOutput.of(command);
     }
 
-    /** Removes what another suite's {@link #createClassArchive} left. A release has no archive. */
+    /**
+     * Removes what another suite's {@link #createClassArchive} left. A release has none for
+     * servers.
+     */
     public static void deleteClassArchives() throws IOException {
         Files.deleteIfExists(Path.of("daemon/target/portolan.aot"));
         Files.deleteIfExists(Path.of("daemon/target/portolan-dns.aot"));

@@ -63,7 +63,8 @@ public final class BenchCommand implements Callable<Integer> {
                     new IdleMembersSuite(),
                     new DaemonMemorySuite(),
                     new RealMembersSuite(),
-                    new VolumesSuite());
+                    new VolumesSuite(),
+                    new CliSuite());
 
     @Spec private CommandSpec spec;
 

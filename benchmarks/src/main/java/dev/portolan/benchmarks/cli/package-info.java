@@ -1,4 +1,7 @@
-/** The {@code portolan bench} command, which lists all benchmark suites and runs one of them. */
+/**
+ * The {@code portolan bench} command, which lists all benchmark suites and runs one of them, and
+ * the suite that times the command line.
+ */
 @NullMarked
 package dev.portolan.benchmarks.cli;
 
