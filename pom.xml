@@ -74,6 +74,9 @@
     <portolan.outcomes.root>${maven.multiModuleProjectDirectory}/${portolan.target}/test-outcomes</portolan.outcomes.root>
     <portolan.resume>false</portolan.resume>
     <portolan.seeds.minimum>true</portolan.seeds.minimum>
+    <!-- Failsafe would ignore -DskipTests. -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
     <!-- The output of a test class goes to target/*-reports/CLASS-output.txt. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <surefire.printSummary>false</surefire.printSummary>
@@ -839,6 +842,7 @@
             <compilerArgs>
               <arg>-J-XX:+UseSerialGC</arg>
               <arg>-J-XX:TieredStopAtLevel=1</arg>
+              <arg>-J-Xms256m</arg>
             </compilerArgs>
           </configuration>
         </plugin>

@@ -1,10 +1,12 @@
 package dev.portolan.chaos.api;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.util.Random;
 
+@Tag("slow")
 class ApiFuzzTargetTest {
     /** A short run without coverage guidance. The target throws if it finds a bug. */
     @Test

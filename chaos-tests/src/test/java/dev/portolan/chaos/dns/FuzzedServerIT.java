@@ -2,6 +2,7 @@ package dev.portolan.chaos.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** A short version of {@code portolan chaos dns}. */
+@Tag("slow")
 class FuzzedServerIT {
     private static final int PACKETS = 30_000;
 

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
  * -Dportolan.seeds=N} runs seeds 1 to N.
  */
 @Tag("seeded")
+@Tag("slow")
 final class JoinPlaceLoseRecoverTest {
     private static final Duration TIME_BUDGET = Duration.ofSeconds(20);
     private static final int MIN_SEEDS = 20;

@@ -10,6 +10,7 @@ import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.scheduler.Scheduler;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -20,6 +21,7 @@ import java.util.stream.LongStream;
 
 /** Tests that the invariant checks detect deliberately broken schedulers and a broken store. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 final class SafetyInvariantsTest {
     private static final Scheduler REAL_SCHEDULER = Scheduler.standard();
     private static final int SEEDS = 3;

@@ -34,6 +34,7 @@ import java.util.stream.Gatherers;
  * Runs every command that calls a control cluster against each kind of broken server or kubeconfig.
  */
 @Timeout(300)
+@Tag("slow")
 class BrokenConnectionsIT {
     /** The effect that a command may have had when its first request fails. */
     private enum Effect {

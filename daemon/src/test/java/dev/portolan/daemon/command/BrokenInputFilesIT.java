@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.daemon.command.CliFixture.CommandResult;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
 
 /** Gives every command that reads a file each kind of unusable file. */
 @Timeout(120)
+@Tag("slow")
 class BrokenInputFilesIT {
     private static final String COMMANDS =
             """

@@ -22,6 +22,7 @@ import dev.portolan.model.resource.Write;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +51,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Tests the standalone resolver, with and without a reachable control cluster. */
 @Timeout(90)
+@Tag("slow")
 final class DnsCommandIT {
     private static final Namespace SHOP = new Namespace("shop");
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(15);

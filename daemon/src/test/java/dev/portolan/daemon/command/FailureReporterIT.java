@@ -13,6 +13,7 @@ import dev.portolan.model.fixture.FakeControlCluster;
 import dev.portolan.model.fixture.LoopbackPorts;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import java.util.List;
 
 /** Tests that each kind of failure gives a message and its exit code, and no stack trace. */
 @Timeout(120)
+@Tag("slow")
 class FailureReporterIT {
     @TempDir private Path directory;
     private final int closedPort = LoopbackPorts.allocate();

@@ -8,6 +8,7 @@ import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.simulator.SimulatedFleetSpec;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -15,6 +16,7 @@ import java.time.Duration;
 
 /** Tests a bare Pod as a template, against simulated members. */
 @Timeout(200)
+@Tag("slow")
 class BarePodsIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int NETWORK_OCTET = 71;

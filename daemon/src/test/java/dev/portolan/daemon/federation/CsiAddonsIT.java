@@ -41,8 +41,8 @@ import java.util.Optional;
  * Tests the csi-addons engine with a real control node, two real API servers and real volume
  * agents. The storage is a {@link FakeMirroredStorage}; no CSI driver takes part.
  */
-@Tag("slow")
 @Timeout(300)
+@Tag("long")
 class CsiAddonsIT {
     private static final int NETWORK_OCTET = 57;
 

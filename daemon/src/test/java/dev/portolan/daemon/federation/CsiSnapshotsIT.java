@@ -45,9 +45,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Tests the volume agent's CSI snapshots against a real API server and a fake driver. */
-@Tag("slow")
 @Timeout(180)
 @Execution(ExecutionMode.SAME_THREAD)
+@Tag("long")
 class CsiSnapshotsIT {
     private static final List<String> CLAIMS = List.of("data", "log");
     private static final ConditionFactory SOON =

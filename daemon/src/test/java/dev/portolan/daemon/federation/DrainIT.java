@@ -10,6 +10,7 @@ import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.simulator.SimulatedFleetSpec;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -21,6 +22,7 @@ import java.util.List;
 
 /** Tests {@code portolan drain} and {@code drain --undo} against a running federation. */
 @Timeout(200)
+@Tag("slow")
 class DrainIT {
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
     private static final int NETWORK_OCTET = 36;

@@ -27,8 +27,8 @@ import java.util.List;
  * Tests that a latency change reaches the agents' probes, the scheduler and DNS. The clients are in
  * Virginia, and the workload can run in Frankfurt or London.
  */
-@Tag("slow")
 @Timeout(300)
+@Tag("long")
 class LatencyChangeIT {
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(90);
     private static final int NETWORK_OCTET = 32;

@@ -29,6 +29,7 @@ import io.vertx.core.Vertx;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +49,7 @@ import java.util.Map;
  * run against a real kube-apiserver and record its audit events as the golden file.
  */
 @Timeout(180)
+@Tag("slow")
 class LoginAndAuditIT {
     private static final boolean USE_KUBE_APISERVER = Boolean.getBoolean("portolan.peer");
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(90);

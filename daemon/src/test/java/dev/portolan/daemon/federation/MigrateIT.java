@@ -34,7 +34,7 @@ import java.util.TreeMap;
  * Applies the output of {@code portolan migrate} with kubectl's strict validation, and checks that
  * simulated members get what the peer would give them.
  */
-@Tag("slow")
+@Tag("long")
 class MigrateIT {
     private static final List<String> MEMBERS =
             List.of("member1", "member2", "cluster1", "cluster2");

@@ -26,6 +26,7 @@ import dev.portolan.model.resource.WatchListener;
 import io.vertx.core.Vertx;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +46,7 @@ import java.util.stream.IntStream;
 
 /** Tests that a control node that restarts without a quorum serves its local state. */
 @Timeout(120)
+@Tag("slow")
 class RestartWithoutQuorumIT {
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(30);
     private static final String CONFIG_MAPS_PATH = "/api/v1/namespaces/default/configmaps";

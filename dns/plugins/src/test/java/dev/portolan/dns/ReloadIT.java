@@ -19,6 +19,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +50,7 @@ import javax.net.ssl.SSLContext;
 
 /** Tests Corefile reloads under continuous query load. */
 @Timeout(120)
+@Tag("slow")
 class ReloadIT {
     private static final int RELOADS = 30;
 

@@ -15,6 +15,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +45,7 @@ import javax.net.ssl.SSLSocket;
  * disconnect them and keep serving others.
  */
 @Timeout(180)
+@Tag("slow")
 class SlowClientsIT {
     private static final Duration SEND_INTERVAL = Duration.ofMillis(200);
     private static final int ABOVE_CONNECTION_LIMIT = 4100;

@@ -23,6 +23,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,7 @@ import java.util.stream.Stream;
 
 /** Tests DNS over TLS, HTTPS and gRPC with real clients. */
 @Timeout(90)
+@Tag("slow")
 class TransportsIT {
     @TempDir Path directory;
 

@@ -14,6 +14,7 @@ import dev.portolan.model.volume.WriteGate;
 import dev.portolan.replication.fake.ReplicationTestbed;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import java.util.function.Predicate;
 
 /** Tests what happens when an agent's files are edited by hand. */
 @Timeout(90)
+@Tag("slow")
 class DamagedReplicaIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 

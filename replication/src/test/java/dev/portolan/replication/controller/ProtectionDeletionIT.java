@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.replication.fake.ReplicationTestbed;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +17,7 @@ import java.time.Duration;
 
 /** Tests deleting a ProtectedApplication, and creating it again under the same name. */
 @Timeout(90)
+@Tag("slow")
 class ProtectionDeletionIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 

@@ -10,6 +10,7 @@ import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RecoveryOperation.Phase;
 import dev.portolan.replication.fake.ReplicationTestbed;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import java.util.Map;
 
 /** Tests RecoveryOperations and the reported loss with real agents, directories and sockets. */
 @Timeout(90)
+@Tag("slow")
 class RecoveryOperationIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 

@@ -20,6 +20,7 @@ import dev.portolan.replication.fake.ReplicationTestbed;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Tests the rollback to an older generation with real agents, directories and sockets. */
 @Timeout(90)
+@Tag("slow")
 class RestoreIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 

@@ -14,6 +14,7 @@ import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.fake.ReplicationTestbed;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import java.util.Optional;
 
 /** Tests a StatefulSet with one volume group for each pod, with real agents and directories. */
 @Timeout(90)
+@Tag("slow")
 class SeveralPodsIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(25);
     private static final List<String> CLAIMS =

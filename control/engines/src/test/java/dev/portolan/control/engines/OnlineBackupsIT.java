@@ -16,6 +16,7 @@ import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.Write;
 
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Tests backups of running nodes under concurrent writes. */
 @Timeout(120)
+@Tag("slow")
 class OnlineBackupsIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final TestPeerAuthority AUTHORITY = new TestPeerAuthority("CN=backups");

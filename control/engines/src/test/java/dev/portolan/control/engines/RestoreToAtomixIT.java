@@ -14,6 +14,7 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Write;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Tests restoring one backup on each of three Atomix nodes. */
 @Timeout(180)
+@Tag("slow")
 class RestoreToAtomixIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final TestPeerAuthority AUTHORITY = new TestPeerAuthority("CN=restored");

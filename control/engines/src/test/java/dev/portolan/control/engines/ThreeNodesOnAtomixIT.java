@@ -1,6 +1,7 @@
 package dev.portolan.control.engines;
 
 /** Runs the tests of {@link ThreeNodesIT} on the Atomix engine. */
+@Tag("slow")
 class ThreeNodesOnAtomixIT extends ThreeNodesIT {
     @Override
     ControlOptions configure(ControlOptions options) {

@@ -13,6 +13,7 @@ import dev.portolan.model.control.Term;
 import dev.portolan.model.fixture.LoopbackPorts;
 
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
+@Tag("slow")
 class AtomixCommandLogIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Duration COMPACTION_TIMEOUT = Duration.ofSeconds(60);

@@ -13,6 +13,7 @@ import dev.portolan.control.store.state.SnapshotCodec;
 import dev.portolan.control.store.state.StoreCommand;
 import dev.portolan.model.control.Term;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import java.util.concurrent.TimeUnit;
  * Tests that the state machine is deterministic across JVMs with different time zones, locales,
  * encodings and identity hash codes.
  */
+@Tag("slow")
 class CrossJvmDeterminismIT {
     private static final int COMMANDS = 600;
     private static final int SNAPSHOT_INDEX = 250;

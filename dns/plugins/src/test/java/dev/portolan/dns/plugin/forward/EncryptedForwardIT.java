@@ -13,6 +13,7 @@ import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.wire.ResponseCode;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Message;
@@ -21,8 +22,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
 /** Tests {@code forward} over TLS and HTTPS, including certificate verification. */
+@Tag("slow")
 class EncryptedForwardIT {
     private final ForwardFixture fixture = new ForwardFixture();
 

@@ -24,6 +24,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -43,6 +44,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Tests forwarding over gRPC end to end, with {@code dig} and {@code dnsperf} as clients. */
 @Timeout(120)
+@Tag("slow")
 class GrpcPluginIT {
     private static final String UPSTREAM_COREFILE =
             """
