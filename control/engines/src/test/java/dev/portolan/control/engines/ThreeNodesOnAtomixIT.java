@@ -1,5 +1,7 @@
 package dev.portolan.control.engines;
 
+import org.junit.jupiter.api.Tag;
+
 /** Runs the tests of {@link ThreeNodesIT} on the Atomix engine. */
 @Tag("slow")
 class ThreeNodesOnAtomixIT extends ThreeNodesIT {
