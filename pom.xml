@@ -20,22 +20,22 @@
     </license>
   </licenses>
 
-  <!-- Each module depends only on modules listed before it. -->
+  <!-- Each module depends only on modules listed before it. The longest chains come first, so that no core waits for them. -->
   <!-- .mvn/maven.config builds three at a time. It disables resumable downloads, whose partial files
        Maven 3.8 shares between threads. .mvn/jvm.config limits Maven's output to warnings and errors. -->
   <modules>
     <module>model</module>
+    <module>api</module>
+    <module>control/raft</module>
+    <module>control/store</module>
+    <module>control/engines</module>
+    <module>simulator</module>
     <module>discovery</module>
     <module>dns/server</module>
     <module>dns/plugins</module>
     <module>replication</module>
-    <module>control/raft</module>
-    <module>control/store</module>
-    <module>control/engines</module>
     <module>members</module>
     <module>scheduler</module>
-    <module>api</module>
-    <module>simulator</module>
     <module>config</module>
     <module>console</module>
     <module>daemon</module>

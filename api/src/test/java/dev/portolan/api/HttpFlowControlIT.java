@@ -13,6 +13,7 @@ import io.vertx.core.http.HttpVersion;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -31,6 +32,7 @@ import java.util.zip.GZIPInputStream;
  * maximum of 500 watches and reads none of them must be throttled while other users are still
  * served. Three large ConfigMaps fill the output buffers and make lists span several chunks.
  */
+@Tag("slow")
 class HttpFlowControlIT {
     private static final String CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
     private static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import dev.portolan.daemon.Portolan;
 import dev.portolan.model.fixture.ExternalPrograms;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
 
 /** Tests the alert rules with promtool, and that their tests, runbooks and metrics exist. */
 @Timeout(60)
+@Tag("slow")
 class AlertRulesIT {
     private static final Path RULES = Path.of("prometheus", "alerts.yaml");
     private static final Path TESTS = Path.of("prometheus", "alerts.test.yaml");

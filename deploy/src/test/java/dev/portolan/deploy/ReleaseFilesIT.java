@@ -30,10 +30,11 @@ class ReleaseFilesIT {
     }
 
     @Test
-    void releaseScriptsPassShellcheck() throws Exception {
+    void scriptsPassShellcheck() throws Exception {
         shell().run(
                         "cd \"$2\" && \"$1\" -x scripts/release deploy/build-image deploy/bin/*"
-                                + " portolan deploy/jvm/run deploy/class-archive",
+                            + " portolan deploy/jvm/run deploy/class-archive .ci/run scripts/bare"
+                            + " scripts/lint scripts/nightly scripts/test scripts/test-summary",
                         ExternalPrograms.require("shellcheck"),
                         ROOT);
     }

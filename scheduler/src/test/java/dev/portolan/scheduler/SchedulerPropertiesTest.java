@@ -29,7 +29,7 @@ import java.util.Map;
  */
 @Tag("seeded")
 final class SchedulerPropertiesTest {
-    private static final Duration TIME_BUDGET = Duration.ofSeconds(12);
+    private static final Duration TIME_BUDGET = Duration.ofMinutes(1);
     private static final int MIN_SEEDS = 500;
     private static final int SEEDS_PER_BUG = 500;
 

@@ -16,6 +16,7 @@ import dev.portolan.simulator.journal.JournalCheck;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * journal is a file to which a simulated pod appends checksummed lines, and the write gate is the
  * hook through which volume fencing denies those writes.
  */
+@Tag("slow")
 class SimulatedFleetIT {
     private static final Namespace SHOP = new Namespace("shop");
     private static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -18,6 +18,7 @@ import io.vertx.grpc.client.GrpcClientResponse;
 import io.vertx.grpc.common.GrpcStatus;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -28,6 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.CRC32C;
 
 /** Tests {@code BackupService} over TLS with the Vert.x client. */
+@Tag("slow")
 final class BackupServiceIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final CreateBackupRequest REQUEST = CreateBackupRequest.getDefaultInstance();

@@ -29,6 +29,7 @@ import io.vertx.grpc.common.ServiceMethod;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +52,7 @@ import java.util.stream.Stream;
  * Tests authentication and authorization of the gRPC APIs. The editor has only the role {@code
  * edit} in the namespace {@code shop}, and {@code fra} is the only member cluster.
  */
+@Tag("slow")
 final class PlacementAccessIT {
     private static PlacementApiFixture federation;
     private static TestGrpcClient client;

@@ -60,6 +60,13 @@ class RepositoryTest {
     private static final Pattern ISSUE_NUMBER =
             Pattern.compile("(?i)\\bissues? #?\\d++(?![^\\[]*]\\(https://)");
 
+    /** An annotation that turns a test off, or a tag that no tier knows. */
+    private static final Pattern OUTSIDE_THE_TIERS =
+            Pattern.compile("\\s*@(Disabled\\b|EnabledIf|Tag\\((?!\"(slow|lab|long|seeded)\"))");
+
+    private static final Pattern TEST_METHOD =
+            Pattern.compile("(?m)^\\s*@(Test|ParameterizedTest|RepeatedTest|TestFactory)\\b");
+
     private static final int MAX_README_LINES = 100;
 
     /**
@@ -101,6 +108,25 @@ class RepositoryTest {
     @Test
     void containsNoIssueNumbers() throws Exception {
         assertThat(violatingLines(ISSUE_NUMBER.asPredicate()::test)).isEmpty();
+    }
+
+    /** Each tier runs the classes *Test and *IT that its tags select; see CONTRIBUTING.md. */
+    @Test
+    void everyTestBelongsToATier() throws Exception {
+        assertThat(violatingLines(line -> OUTSIDE_THE_TIERS.matcher(line).lookingAt()))
+                .map(line -> line.replaceAll(".*/(\\w+)\\.java:.*", "$1"))
+                .as("scripts/nightly enables TarballIT; ResumeTest has a disabled sample")
+                .containsExactlyInAnyOrder("TarballIT", "ResumeTest");
+
+        List<String> otherNames = new ArrayList<>();
+        for (String name : trackedFiles()) {
+            if (name.endsWith(".java") && !name.matches(".*(Test|IT|Contract)\\.java")) {
+                if (TEST_METHOD.matcher(Files.readString(ROOT.resolve(name))).find()) {
+                    otherNames.add(Path.of(name).getFileName().toString());
+                }
+            }
+        }
+        assertThat(otherNames).as("a tool, not a test").containsExactly("SolveOptima.java");
     }
 
     @Test

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 @Tag("seeded")
 @Tag("slow")
 final class JoinPlaceLoseRecoverTest {
-    private static final Duration TIME_BUDGET = Duration.ofSeconds(20);
+    private static final Duration TIME_BUDGET = Duration.ofMinutes(1);
     private static final int MIN_SEEDS = 20;
 
     @Test

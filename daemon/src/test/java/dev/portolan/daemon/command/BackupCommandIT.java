@@ -21,6 +21,7 @@ import dev.portolan.model.resource.Write;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ import java.util.Map;
 
 /** Tests the {@code portolan backup} commands against a real control node. */
 @Timeout(120)
+@Tag("slow")
 class BackupCommandIT {
     private static final int OBJECT_COUNT = 40;
     private static final String CONTENT = "x".repeat(100_000);

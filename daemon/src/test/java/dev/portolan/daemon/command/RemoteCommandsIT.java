@@ -15,6 +15,7 @@ import dev.portolan.simulator.SimulatedFleetSpec;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import java.time.Duration;
  * DrCommandIT} covers {@code portolan dr}.
  */
 @Timeout(120)
+@Tag("slow")
 class RemoteCommandsIT {
     private static final int NETWORK_OCTET = 61;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

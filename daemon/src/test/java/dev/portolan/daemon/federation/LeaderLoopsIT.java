@@ -13,6 +13,7 @@ import dev.portolan.members.MembersOptions;
 
 import io.vertx.core.Vertx;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import java.util.Map;
  * propagation. Such a node starts them in the background, and could otherwise become leader without
  * them. The test provokes the failure by passing null as the timing of one loop.
  */
+@Tag("slow")
 class LeaderLoopsIT {
     @Test
     void reportsALoopThatCannotStart(@TempDir Path directory) throws IOException {

@@ -13,6 +13,7 @@ import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.MemberCredentials;
 import dev.portolan.model.cluster.ClusterName;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,6 +33,7 @@ import java.util.function.Function;
  * Tests health probes against a stub server, with failures that a real API server cannot be made to
  * produce.
  */
+@Tag("slow")
 class MemberProberIT {
     private static final ClusterName FRA = new ClusterName("fra");
     private static final Duration TIMEOUT = Duration.ofSeconds(5);

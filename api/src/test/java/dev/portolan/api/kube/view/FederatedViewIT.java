@@ -13,6 +13,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Write;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -21,6 +22,7 @@ import java.util.Optional;
 
 /** Tests names, paging, watches and the merge with templates. */
 @Timeout(60)
+@Tag("slow")
 class FederatedViewIT {
     private static final String PROBE =
             """

@@ -20,6 +20,7 @@ import dev.portolan.model.resource.Write;
 
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +44,7 @@ import java.util.stream.Stream;
  * error when it is removed, or when it returns with an empty disk and has thus lost its vote and
  * the entries it acknowledged.
  */
+@Tag("slow")
 class MembershipChangeIT {
     private static final TestPeerAuthority AUTHORITY = new TestPeerAuthority("CN=changing nodes");
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

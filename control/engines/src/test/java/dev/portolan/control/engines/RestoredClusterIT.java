@@ -26,6 +26,7 @@ import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
 
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,7 @@ import java.util.stream.Stream;
  * records a lower bound for the commit index.
  */
 @Timeout(120)
+@Tag("slow")
 class RestoredClusterIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final NodeAddress SELF =

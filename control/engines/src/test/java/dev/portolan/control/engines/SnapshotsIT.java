@@ -32,6 +32,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 /** Tests snapshots and log compaction on real nodes. */
+@Tag("slow")
 class SnapshotsIT {
     private static final TestPeerAuthority AUTHORITY = new TestPeerAuthority("CN=snapshots");
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -72,7 +73,6 @@ class SnapshotsIT {
     }
 
     @Test
-    @Tag("slow")
     void laggingFollowerFetchesSnapshotFile() {
         try (LocalControlCluster cluster = start(3)) {
             cluster.awaitReady(TIMEOUT);

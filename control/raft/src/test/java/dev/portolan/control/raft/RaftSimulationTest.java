@@ -22,7 +22,7 @@ import java.util.Set;
  * seeds 1 to N.
  */
 class RaftSimulationTest {
-    private static final Duration TIME_BUDGET = Duration.ofSeconds(15);
+    private static final Duration TIME_BUDGET = Duration.ofMinutes(1);
     private static final int MIN_SEEDS = 200;
     private static final int MAX_SEEDS_TO_DETECT = 2_000;
 
