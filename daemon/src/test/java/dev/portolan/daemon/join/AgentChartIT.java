@@ -80,7 +80,7 @@ class AgentChartIT {
                         chart("portolan-system")
                                 .template(
                                         "{member: a, federation: f, controlNodes:"
-                                            + " ['https://c:8443']}"))
+                                                + " ['https://c:8443']}"))
                 .contains("image: " + JoinOptions.DEFAULT_IMAGE);
     }
 
