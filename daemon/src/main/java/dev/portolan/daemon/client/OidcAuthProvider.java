@@ -1,13 +1,13 @@
 package dev.portolan.daemon.client;
 
 import dev.portolan.members.connect.KubeconfigReader;
+import dev.portolan.members.connect.KubernetesClientSettings;
 
 import io.fabric8.kubernetes.api.model.AuthProviderConfig;
 import io.fabric8.kubernetes.api.model.NamedContextBuilder;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.internal.KubeConfigUtils;
 import io.fabric8.kubernetes.client.utils.OpenIDConnectionUtils;
-import io.fabric8.kubernetes.client.vertx5.Vertx5HttpClientFactory;
 import io.vertx.core.Vertx;
 
 import java.time.Duration;
@@ -78,23 +78,23 @@ final class OidcAuthProvider {
                                 "auth-provider",
                                 "oidc",
                                 user.fields().at("/auth-provider/config")));
-        settings.put(
-                "idp-certificate-authority-data",
-                UserCredentials.base64(
-                        provider.dataOrFile("idp-certificate-authority").orElse("")));
+        Optional<String> authority =
+                provider.dataOrFile("idp-certificate-authority").map(UserCredentials::base64);
+        settings.put("idp-certificate-authority-data", authority.orElse(""));
         String expired = settings.get("id-token");
         String problem = "has an expired id-token that could not be refreshed; log in again";
         // Not tied to the file, where fabric8 would erase a refresh token that the issuer does not
         // repeat.
         Config detached = Config.empty();
         detached.setAuthProvider(new AuthProviderConfig(new HashMap<>(), "oidc"));
+        authority.ifPresent(detached::setCaCertData);
         Vertx vertx = Vertx.vertx();
         try {
             String token =
                     OpenIDConnectionUtils.resolveOIDCTokenFromAuthConfig(
                                     detached,
                                     settings,
-                                    new Vertx5HttpClientFactory(vertx).newBuilder())
+                                    new KubernetesClientSettings(detached).httpBuilder(vertx))
                             .get(REFRESH_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             if (token == null || token.equals(expired)) {
                 throw user.problem(problem);

@@ -31,7 +31,10 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** An OpenID Connect issuer on loopback, with discovery, one signing key and token refresh. */
+/**
+ * An OpenID Connect issuer on loopback, with discovery, one signing key and token refresh. It also
+ * accepts any WebSocket.
+ */
 final class FakeOidcIssuer {
     final Path caFile;
     final AtomicBoolean rotatesRefreshToken = new AtomicBoolean();
@@ -60,6 +63,7 @@ final class FakeOidcIssuer {
                                 request.response()
                                         .putHeader("content-type", "application/json")
                                         .end(Json.tree(responseFor(request.path())).toString()))
+                        .webSocketHandler(_ -> {})
                         .listen(0, "127.0.0.1")
                         .await();
     }

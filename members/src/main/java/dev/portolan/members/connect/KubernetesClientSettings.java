@@ -1,5 +1,8 @@
 package dev.portolan.members.connect;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.portolan.model.net.Pem;
 import dev.portolan.model.net.TlsIdentity;
 
 import io.fabric8.kubernetes.client.Config;
@@ -14,19 +17,29 @@ import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.WebSocketClientOptions;
 import io.vertx.core.net.KeyCertOptions;
+import io.vertx.core.net.TrustOptions;
 import io.vertx.ext.web.client.WebClientOptions;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
  * A fabric8 configuration, and the connection settings that it cannot express. Every Kubernetes
  * client is built from one. Mutable, and for one client.
+ *
+ * <p>If the configuration names a certificate authority, the client trusts only that one, as
+ * kubectl does. fabric8 alone would also trust every authority in the system trust store.
  */
 public final class KubernetesClientSettings {
     private final Config config;
@@ -73,6 +86,11 @@ public final class KubernetesClientSettings {
                 new HttpFactory(vertx).newBuilder(complete(timeout, userAgent)).build();
     }
 
+    /** Returns a builder without fabric8's credentials and timeouts, for its OIDC token refresh. */
+    public HttpClient.Builder httpBuilder(Vertx vertx) {
+        return new HttpFactory(vertx).newBuilder();
+    }
+
     Config config() {
         return config;
     }
@@ -85,6 +103,23 @@ public final class KubernetesClientSettings {
                 .withOnlyHttpWatches(true)
                 .withUserAgent(userAgent)
                 .build();
+    }
+
+    private Optional<TrustOptions> namedAuthority() {
+        return Optional.ofNullable(config.getCaCertData())
+                .map(data -> new String(Base64.getMimeDecoder().decode(data), UTF_8))
+                .or(() ->
+                        Optional.ofNullable(config.getCaCertFile())
+                                .map(KubernetesClientSettings::readFile))
+                .map(pem -> TrustOptions.wrap(Pem.trustManagers("the certificate authority", pem)));
+    }
+
+    private static String readFile(String file) {
+        try {
+            return Files.readString(Path.of(file));
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + file, e);
+        }
     }
 
     private final class HttpFactory extends Vertx5HttpClientFactory {
@@ -102,6 +137,11 @@ public final class KubernetesClientSettings {
         @Override
         protected void additionalConfig(
                 WebClientOptions http, WebSocketClientOptions webSocket, PoolOptions pool) {
+            namedAuthority()
+                    .ifPresent(trust -> {
+                        http.setTrustOptions(trust);
+                        webSocket.setTrustOptions(trust);
+                    });
             transport.forEach(change -> change.accept(http));
             pool.setHttp2MaxSize(1);
         }
