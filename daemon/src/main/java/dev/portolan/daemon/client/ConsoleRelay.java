@@ -231,7 +231,7 @@ public final class ConsoleRelay implements AutoCloseable {
                 () -> {
                     options.setHeaders(
                             kubeconfig.user().headers().set("User-Agent", "portolan-console"));
-                    return transport.client().getHttpClient().request(options);
+                    return transport.client().request(options);
                 };
         return transport
                 .context()

@@ -6,17 +6,27 @@ import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 
-import io.fabric8.kubernetes.client.http.HttpResponse;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.RequestOptions;
 
+import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Reads and writes objects at the control cluster's Kubernetes API. Blocking; safe for use by many
  * threads.
  */
 public final class ControlClient implements AutoCloseable {
+    /** The time after which an unanswered request is reset. Its caller has given up by then. */
+    private static final Duration ABANDON_AFTER = KubeconfigTransport.TIMEOUT.multipliedBy(2);
+
     private final UserKubeconfig kubeconfig;
     private final KubeconfigTransport http;
 
@@ -64,10 +74,9 @@ public final class ControlClient implements AutoCloseable {
      */
     public Answer send(String method, String path, String contentType, String body) {
         try {
-            return answer(
-                    KubeconfigTransport.await(
-                            kubeconfig.server().toString(),
-                            () -> sendAsync(method, path, contentType, body)));
+            return KubeconfigTransport.await(
+                    kubeconfig.server().toString(),
+                    () -> sendAsync(method, path, contentType, body));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ClientException(
@@ -116,16 +125,38 @@ public final class ControlClient implements AutoCloseable {
         http.close();
     }
 
-    private CompletableFuture<HttpResponse<byte[]>> sendAsync(
+    private CompletionStage<Answer> sendAsync(
             String method, String path, String contentType, String body) {
-        var client = http.client();
-        var request =
-                client.newHttpRequestBuilder()
-                        .uri(kubeconfig.server() + path)
-                        .setHeader("Accept", "application/json");
+        // Credential plugins block, so they run before the event loop takes over.
+        HttpClient client = http.client();
+        var options =
+                new RequestOptions()
+                        .setMethod(HttpMethod.valueOf(method))
+                        .setAbsoluteURI(URI.create(kubeconfig.server() + path).toString())
+                        .setTimeout(ABANDON_AFTER.toMillis())
+                        .setHeaders(kubeconfig.user().headers())
+                        .putHeader("User-Agent", KubeconfigTransport.USER_AGENT)
+                        .putHeader("Accept", "application/json");
         boolean hasBody = !contentType.isEmpty();
-        request.method(method, hasBody ? contentType : null, hasBody ? body : null);
-        return client.sendAsync(request.build(), byte[].class);
+        if (hasBody) {
+            options.putHeader("Content-Type", contentType);
+        }
+        Promise<Answer> answer = Promise.promise();
+        http.context()
+                .runOnContext(_ ->
+                        Future.succeededFuture(options)
+                                .compose(client::request)
+                                .compose(request -> hasBody ? request.send(body) : request.send())
+                                .compose(this::read)
+                                .onComplete(answer));
+        return answer.future().toCompletionStage();
+    }
+
+    private Future<Answer> read(HttpClientResponse response) {
+        if (response.statusCode() == 401) {
+            kubeconfig.user().invalidate();
+        }
+        return response.body().map(body -> answer(response, body.getBytes()));
     }
 
     /**
@@ -135,16 +166,18 @@ public final class ControlClient implements AutoCloseable {
         return status >= 300 && status < 500 ? Reason.REJECTED : Reason.NO_RESULT;
     }
 
-    private Answer answer(HttpResponse<byte[]> response) {
+    private Answer answer(HttpClientResponse response, byte[] body) {
         try {
             return new Answer(
-                    response.code(), Document.parse(response.body()), response.headers("warning"));
+                    response.statusCode(),
+                    Document.parse(body),
+                    response.headers().getAll("warning"));
         } catch (DocumentException _) {
             throw new ClientException(
-                    reasonOf(response.code()),
+                    reasonOf(response.statusCode()),
                     kubeconfig.server()
                             + " answered "
-                            + response.code()
+                            + response.statusCode()
                             + " without a JSON object; check the server's URL");
         }
     }

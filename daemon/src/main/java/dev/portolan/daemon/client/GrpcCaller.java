@@ -91,8 +91,7 @@ public final class GrpcCaller implements AutoCloseable {
         return KubeconfigTransport.await(
                 "the gRPC API at " + server,
                 () -> {
-                    var client =
-                            GrpcClient.client(context.owner(), transport.client().getHttpClient());
+                    var client = GrpcClient.client(context.owner(), transport.client());
                     Promise<GrpcClient> onEventLoop = Promise.promise();
                     Future<R> result =
                             onEventLoop

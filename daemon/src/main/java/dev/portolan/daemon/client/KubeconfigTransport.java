@@ -4,14 +4,15 @@ import com.google.common.base.Throwables;
 
 import dev.portolan.api.security.IssuedCertificate;
 import dev.portolan.daemon.client.ClientException.Reason;
-import dev.portolan.members.connect.KubernetesClientSettings;
 import dev.portolan.model.net.PemException;
 
-import io.fabric8.kubernetes.client.vertx5.Vertx5HttpClient;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpVersion;
+import io.vertx.core.http.PoolOptions;
 
 import org.jspecify.annotations.Nullable;
 
@@ -30,10 +31,13 @@ import java.util.function.Supplier;
 
 import javax.net.ssl.SSLHandshakeException;
 
-/** The fabric8 HTTP client for a kubeconfig, with its own event loop. Thread-safe. */
+/** The HTTP client for a kubeconfig, with its own event loop. Thread-safe. */
 final class KubeconfigTransport implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(15);
     static final String USER_AGENT = "portolan";
+
+    /** The connection limit for a server without HTTP/2, where each watch occupies one. */
+    private static final int MAX_HTTP1_CONNECTIONS = 64;
 
     private final UserKubeconfig kubeconfig;
     private final Vertx vertx =
@@ -41,7 +45,7 @@ final class KubeconfigTransport implements AutoCloseable {
     private final Context context = vertx.getOrCreateContext();
 
     // guarded by this
-    private @Nullable Vertx5HttpClient<?> client;
+    private @Nullable HttpClient client;
     private Optional<IssuedCertificate> certificate = Optional.empty();
 
     KubeconfigTransport(UserKubeconfig kubeconfig) {
@@ -56,21 +60,26 @@ final class KubeconfigTransport implements AutoCloseable {
      * Returns the client, which is replaced when the user's certificate changes. May run an exec
      * plugin.
      */
-    synchronized Vertx5HttpClient<?> client() {
+    synchronized HttpClient client() {
         Optional<IssuedCertificate> current = kubeconfig.user().credential().certificate();
         if (client == null || !certificate.equals(current)) {
-            KubernetesClientSettings settings = kubeconfig.clientSettings(current);
-            settings.configureTransport(http ->
-                    http.setSsl(kubeconfig.usesTls())
+            HttpClientOptions options =
+                    kubeconfig
+                            .clientSettings(current)
+                            .httpOptions()
+                            .setConnectTimeout((int) TIMEOUT.toMillis())
+                            .setSsl(kubeconfig.usesTls())
                             .setUseAlpn(true)
                             .setProtocolVersion(
                                     kubeconfig.usesTls()
                                             ? HttpVersion.HTTP_2
-                                            : HttpVersion.HTTP_1_1));
+                                            : HttpVersion.HTTP_1_1);
             if (client != null) {
-                client.getHttpClient().shutdown(TIMEOUT);
+                client.shutdown(TIMEOUT);
             }
-            client = settings.openHttp(vertx, TIMEOUT, USER_AGENT);
+            client =
+                    vertx.createHttpClient(
+                            options, new PoolOptions().setHttp1MaxSize(MAX_HTTP1_CONNECTIONS));
             certificate = current;
         }
         return client;

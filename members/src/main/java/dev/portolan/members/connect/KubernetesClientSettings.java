@@ -10,7 +10,6 @@ import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.http.Interceptor;
-import io.fabric8.kubernetes.client.vertx5.Vertx5HttpClient;
 import io.fabric8.kubernetes.client.vertx5.Vertx5HttpClientFactory;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientOptions;
@@ -80,10 +79,15 @@ public final class KubernetesClientSettings {
                 .withHttpClientFactory(new HttpFactory(vertx));
     }
 
-    /** Returns only the HTTP layer, which starts without loading fabric8's typed model. */
-    public Vertx5HttpClient<?> openHttp(Vertx vertx, Duration timeout, String userAgent) {
-        return (Vertx5HttpClient<?>)
-                new HttpFactory(vertx).newBuilder(complete(timeout, userAgent)).build();
+    /**
+     * Returns the TLS and proxy settings for a plain Vert.x client. It starts faster than
+     * fabric8's, which always parses the system trust store. Interceptors do not apply to it.
+     */
+    public HttpClientOptions httpOptions() {
+        var http = new HttpClientOptions().setTrustAll(config.isTrustCerts());
+        namedAuthority().ifPresent(http::setTrustOptions);
+        transport.forEach(change -> change.accept(http));
+        return http;
     }
 
     /** Returns a builder without fabric8's credentials and timeouts, for its OIDC token refresh. */
