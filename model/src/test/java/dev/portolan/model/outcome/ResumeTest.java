@@ -1,6 +1,7 @@
 package dev.portolan.model.outcome;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
@@ -99,7 +100,7 @@ class ResumeTest {
     static class Mixed extends Passes {
         @Test
         void fails() {
-            throw new AssertionError();
+            fail("a sample");
         }
 
         @Test
@@ -127,7 +128,7 @@ class ResumeTest {
     static class FailsAfterAll extends Passes {
         @AfterAll
         static void stop() {
-            throw new AssertionError();
+            fail("a sample");
         }
     }
 
