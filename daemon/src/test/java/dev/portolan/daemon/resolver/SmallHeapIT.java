@@ -3,7 +3,6 @@ package dev.portolan.daemon.resolver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.control.engines.LocalPorts;
-import dev.portolan.daemon.Portolan;
 import dev.portolan.model.fixture.ExternalPrograms;
 
 import org.awaitility.Awaitility;
@@ -65,10 +64,10 @@ class SmallHeapIT {
                         "@../deploy/jvm/dns.options",
                         "-Xmx24m",
                         "-XX:TieredStopAtLevel=1",
-                        "--enable-native-access=ALL-UNNAMED",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Portolan.class.getName(),
+                        // The indexes of the jars on the tests' class path would fill a third of
+                        // this heap.
+                        "-jar",
+                        "target/portolan.jar",
                         "dns",
                         "-conf",
                         corefile.toString())
