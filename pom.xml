@@ -77,6 +77,7 @@
     <!-- Failsafe would ignore -DskipTests. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
+    <maven.test.skip>false</maven.test.skip>
     <!-- The output of a test class goes to target/*-reports/CLASS-output.txt. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <surefire.printSummary>false</surefire.printSummary>
@@ -941,7 +942,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <!-- scripts/test reads this file, and takes its time for that of the module's last build. -->
+            <!-- scripts/test reads this file, whose modification time marks the last compilation of the tests. -->
             <id>test-class-path</id>
             <phase>process-test-classes</phase>
             <goals>
@@ -950,6 +951,7 @@
             <configuration>
               <outputFile>${project.build.directory}/test-class-path</outputFile>
               <regenerateFile>true</regenerateFile>
+              <skip>${maven.test.skip}</skip>
             </configuration>
           </execution>
           <execution>
@@ -1015,6 +1017,25 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- Replaces ${revision} in the poms that `mvn install` writes. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.8.0</version>
+        <executions>
+          <execution>
+            <phase>verify</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+            <configuration>
+              <flattenMode>resolveCiFriendliesOnly</flattenMode>
+              <updatePomFile>true</updatePomFile>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
@@ -1032,6 +1053,9 @@
               <filesets>
                 <fileset>
                   <directory>${portolan.outcomes.root}</directory>
+                </fileset>
+                <fileset>
+                  <directory>chaos-tests/target/summary</directory>
                 </fileset>
               </filesets>
             </configuration>

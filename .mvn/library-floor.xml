@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
   Minimum versions of the libraries that use the network or parse untrusted input. If the build resolves
-  a lower version, directly or transitively, `mvn validate` fails with the reason given here. Scan the
+  a lower version, directly or transitively, `scripts/lint` fails with the reason given here. Scan the
   security advisories for each release. Raise the version in pom.xml first, then the floor. Never lower one.
 
   Open advisories that do not affect Portolan:

@@ -33,7 +33,8 @@ jobs:
         with:
           init-shell: none
       - name: Test
-        run: .ci/run
+        # Another user owns the workspace, which git would refuse to clone.
+        run: git config --global --add safe.directory '*' && .ci/run
         env:
           EXCLUDE: long,lab
       - name: Keep the test reports

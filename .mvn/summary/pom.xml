@@ -17,7 +17,7 @@
   <description>Ends the build with the totals of the tests, and with what they skipped.</description>
 
   <properties>
-    <portolan.summary>--totals</portolan.summary>
+    <portolan.summary>--end</portolan.summary>
   </properties>
 
   <!-- These make a parallel build start this module last. -->

@@ -6,6 +6,7 @@ import dev.portolan.chaos.fuzz.TsvFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -27,8 +28,10 @@ class VolumeRandomFaultsIT {
 
     @Test
     void neverHasTwoWritersOrADamagedVolume(LabFederation federation) throws Exception {
-        var results =
-                new TsvFile(LabFederation.ROOT.resolve("chaos-tests/results/recovery.tsv"), HEADER);
+        // The pages quote the recorded rounds, so only a run of scripts/recovery-story adds to
+        // them.
+        String folder = System.getProperty("portolan.e2e.rounds") == null ? "target" : "results";
+        var results = new TsvFile(Path.of(folder, "recovery.tsv"), HEADER);
         try (var postgres = new ProtectedPostgres(federation)) {
             postgres.start();
             for (int round = 0; round < Integer.getInteger("portolan.e2e.rounds", 2); round++) {

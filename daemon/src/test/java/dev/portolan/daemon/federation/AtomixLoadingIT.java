@@ -24,8 +24,7 @@ import java.util.jar.JarFile;
 @Timeout(180)
 @Tag("slow")
 class AtomixLoadingIT {
-    private static final Path JAR =
-            Path.of(System.getProperty("portolan.target", "target"), "portolan.jar");
+    private static final Path JAR = Path.of("target/portolan.jar");
 
     @TempDir private Path directory;
 

@@ -55,7 +55,7 @@ public final class ConformanceCases {
         return reasons;
     }
 
-    /** Prints a summary line to the build log. */
+    /** Prints a summary line to the test's output. */
     public static void report(String suite, int passed, int excluded) {
         System.out.println(
                 "conformance suite=" + suite + " passed=" + passed + " excluded=" + excluded);
