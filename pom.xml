@@ -25,17 +25,17 @@
        Maven 3.8 shares between threads. .mvn/jvm.config limits Maven's output to warnings and errors. -->
   <modules>
     <module>model</module>
-    <module>api</module>
     <module>control/raft</module>
     <module>control/store</module>
     <module>control/engines</module>
+    <module>scheduler</module>
+    <module>api</module>
     <module>simulator</module>
     <module>discovery</module>
     <module>dns/server</module>
     <module>dns/plugins</module>
     <module>replication</module>
     <module>members</module>
-    <module>scheduler</module>
     <module>config</module>
     <module>console</module>
     <module>daemon</module>
