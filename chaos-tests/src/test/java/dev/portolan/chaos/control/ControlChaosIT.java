@@ -26,8 +26,8 @@ import java.util.Optional;
  * A short version of {@code portolan chaos control}: two power cuts, two deposed leaders and four
  * other faults on the embedded engine, and one round on etcd.
  */
-@Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("long")
 class ControlChaosIT {
     private static Optional<PreloadLibrary> library = Optional.empty();
 
@@ -63,7 +63,6 @@ class ControlChaosIT {
         assertPassesOnEtcd(FaultKind.ETCD_QUORUM_LOSS);
     }
 
-    @Tag("long")
     @ParameterizedTest
     @EnumSource(names = {"DEPOSED_BY_PAUSE", "PARTITION", "KILL_ALL", "ETCD_PAUSE"})
     void staysLinearizableOnEtcd(FaultKind kind) throws Exception {

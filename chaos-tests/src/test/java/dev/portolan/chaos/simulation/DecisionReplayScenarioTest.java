@@ -47,7 +47,7 @@ import java.util.Random;
  * scheduled together and competed for scarce capacity.
  */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
+@Tag("long")
 final class DecisionReplayScenarioTest {
     private static final Namespace SHOP = new Namespace("shop");
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");

@@ -21,7 +21,7 @@ import java.util.stream.LongStream;
 
 /** Tests that the invariant checks detect deliberately broken schedulers and a broken store. */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
+@Tag("long")
 final class SafetyInvariantsTest {
     private static final Scheduler REAL_SCHEDULER = Scheduler.standard();
     private static final int SEEDS = 3;
