@@ -20,7 +20,7 @@
     </license>
   </licenses>
 
-  <!-- Each module depends only on modules listed before it. The longest chains come first, so that no core waits for them. -->
+  <!-- Each module depends only on modules listed before it. -->
   <!-- .mvn/maven.config builds three at a time. It disables resumable downloads, whose partial files
        Maven 3.8 shares between threads. .mvn/jvm.config limits Maven's output to warnings and errors. -->
   <modules>
