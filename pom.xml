@@ -73,7 +73,7 @@
     <!-- The record of the tests' outcomes. With portolan.resume, a test that has passed there is left out. -->
     <portolan.outcomes.root>${maven.multiModuleProjectDirectory}/${portolan.target}/test-outcomes</portolan.outcomes.root>
     <portolan.resume>false</portolan.resume>
-    <portolan.seeds.minimum>true</portolan.seeds.minimum>
+    <portolan.test.fewSeeds>true</portolan.test.fewSeeds>
     <!-- Failsafe would ignore -DskipTests. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
@@ -858,7 +858,7 @@
             <systemPropertyVariables>
               <logback.configurationFile>${maven.multiModuleProjectDirectory}/.mvn/logback-test.xml</logback.configurationFile>
               <portolan.test.log>${portolan.test.log}</portolan.test.log>
-              <portolan.seeds.minimum>${portolan.seeds.minimum}</portolan.seeds.minimum>
+              <portolan.seeds.minimum>${portolan.test.fewSeeds}</portolan.seeds.minimum>
               <portolan.outcomes>${portolan.outcomes.root}/${project.artifactId}</portolan.outcomes>
             </systemPropertyVariables>
           </configuration>
@@ -875,7 +875,7 @@
             <systemPropertyVariables>
               <logback.configurationFile>${maven.multiModuleProjectDirectory}/.mvn/logback-test.xml</logback.configurationFile>
               <portolan.test.log>${portolan.test.log}</portolan.test.log>
-              <portolan.seeds.minimum>${portolan.seeds.minimum}</portolan.seeds.minimum>
+              <portolan.seeds.minimum>${portolan.test.fewSeeds}</portolan.seeds.minimum>
               <portolan.outcomes>${portolan.outcomes.root}/${project.artifactId}</portolan.outcomes>
             </systemPropertyVariables>
           </configuration>
