@@ -50,6 +50,7 @@ final class FederationMetrics implements MultiCollector {
                                     MemberMetrics.add(
                                             samples, MemberCluster.read(stored.content())));
                     forEach(state, ResourceType.PLACEMENTS, workloads.startScrape(samples));
+                    RolloutMetrics.addZeros(samples);
                     forEach(
                             state,
                             ResourceType.ROLLOUTS,

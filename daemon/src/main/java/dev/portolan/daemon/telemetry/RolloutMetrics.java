@@ -17,6 +17,14 @@ final class RolloutMetrics {
 
     private RolloutMetrics() {}
 
+    /** Starts each series at zero, so that it exists before the first rollout. */
+    static void addZeros(GaugeSamples samples) {
+        for (Rollout.Phase phase : Rollout.Phase.values()) {
+            samples.add(ROLLOUTS, Labels.of("phase", phase.name()), false);
+        }
+        samples.add(AWAITING_APPROVAL, Labels.EMPTY, false);
+    }
+
     static void add(GaugeSamples samples, Rollout.Status status) {
         for (Rollout.Phase phase : Rollout.Phase.values()) {
             samples.add(ROLLOUTS, Labels.of("phase", phase.name()), phase == status.phase());
