@@ -30,7 +30,7 @@ public final class AgentSelfCheck {
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
 
     private final KubernetesAgentApi api;
-    private final DnsClient resolver;
+    private final Vertx vertx;
     private final String nodeAddress;
     private final FailureLog failures = new FailureLog(LOG, "agent-status");
 
@@ -39,9 +39,7 @@ public final class AgentSelfCheck {
      */
     public AgentSelfCheck(KubernetesAgentApi api, Vertx vertx, String nodeAddress) {
         this.api = api;
-        this.resolver =
-                vertx.createDnsClient(
-                        new DnsClientOptions().setQueryTimeout(QUERY_TIMEOUT.toMillis()));
+        this.vertx = vertx;
         this.nodeAddress = nodeAddress;
     }
 
@@ -54,7 +52,10 @@ public final class AgentSelfCheck {
 
     private boolean check() throws InterruptedException {
         try {
-            var status = new AgentStatus(new Gateway(nodeAddress, api.readNodePort()), dnsError());
+            var status =
+                    new AgentStatus(
+                            new Gateway(nodeAddress, api.readNodePort()),
+                            dnsError(vertx, new DnsClientOptions()));
             api.writeStatus(status);
             failures.succeeded();
             return status.dnsError().isEmpty();
@@ -68,7 +69,12 @@ public final class AgentSelfCheck {
      * Returns the reason why the lookup fails, or an empty string. The text is stable across
      * retries, because each change is a write to the replicated log.
      */
-    private String dnsError() throws InterruptedException {
+    static String dnsError(Vertx vertx, DnsClientOptions server) throws InterruptedException {
+        // Each query gets a new source port. Retries from one port would keep a conntrack entry
+        // alive
+        // that leads to a DNS pod which is gone.
+        DnsClient resolver =
+                vertx.createDnsClient(server.setQueryTimeout(QUERY_TIMEOUT.toMillis()));
         try {
             List<String> records =
                     VertxFutures.await(resolver.resolveTXT(VERSION_RECORD), QUERY_TIMEOUT);
@@ -80,6 +86,8 @@ public final class AgentSelfCheck {
                             + " for "
                             + VERSION_RECORD
                     : "the cluster DNS does not answer for " + VERSION_RECORD;
+        } finally {
+            var _ = resolver.close();
         }
     }
 }
