@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -29,6 +30,7 @@ import java.util.stream.Stream;
  */
 @EndToEnd
 @Tag("long")
+@Timeout(value = 20, unit = TimeUnit.MINUTES) // Each story takes seven to nine on an idle machine.
 class HelmChartsIT {
     private static final Logger LOG = LoggerFactory.getLogger(HelmChartsIT.class);
     private static final String NEXT_IMAGE = "localhost/portolan:next";
@@ -84,7 +86,6 @@ class HelmChartsIT {
     }
 
     @Test
-    @Timeout(900) // takes nine minutes on an idle machine with two cores
     void onEtcd() throws IOException {
         try (var etcd = new LabEtcd(lab, directory.resolve("etcd"));
                 var release =
