@@ -111,6 +111,9 @@ class KubeFedIT {
 
             control.apply(read(samples.resolve("scheduling")));
             awaitReady(first, "4", second, "6");
+            assertThat(federation.member("beta").get("namespace/portolan-system").labels())
+                    .as("the namespace that the leader created, and that an unjoin must remove")
+                    .containsEntry("app.kubernetes.io/managed-by", "portolan-join");
         } finally {
             control.attempt(
                     "delete", "federatedclusterroles,federatedclusterrolebindings", "--all");

@@ -1,6 +1,7 @@
 package dev.portolan.daemon.join;
 
 import dev.portolan.daemon.client.ClientException;
+import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.resource.Document;
 
 import java.util.List;
@@ -18,7 +19,7 @@ record AgentChart(MemberInstallation installation, boolean volumes) {
     static Optional<AgentChart> findIn(ClusterClient cluster) {
         return cluster.get(MemberInstallation.KEY)
                 .filter(configMap ->
-                        "Helm".equals(configMap.labels().get(MemberManifests.MANAGED_BY)))
+                        "Helm".equals(configMap.labels().get(MemberConnection.MANAGED_BY)))
                 .map(configMap ->
                         new AgentChart(
                                 MemberInstallation.read(configMap),

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.schema.MemberCrds;
 import dev.portolan.daemon.client.KubectlApply;
+import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.cluster.ConnectionMode;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -30,9 +31,6 @@ final class MemberManifests {
 
     static final ResourceKey VOLUME_AGENT =
             new ResourceKey(ResourceType.DAEMON_SETS, Namespace.SYSTEM, "portolan-volumes");
-
-    static final String MANAGED_BY = "app.kubernetes.io/managed-by";
-    private static final String MANAGER = "portolan-join";
 
     private MemberManifests() {}
 
@@ -104,7 +102,7 @@ final class MemberManifests {
 
     /** Returns true if a join created the object. */
     static boolean isInstalled(Document object) {
-        return MANAGER.equals(object.labels().get(MANAGED_BY));
+        return MemberConnection.INSTALLER.equals(object.labels().get(MemberConnection.MANAGED_BY));
     }
 
     static Document object(String apiVersion, String kind, ResourceKey key) {
@@ -145,7 +143,9 @@ final class MemberManifests {
     }
 
     private static Document labelled(Document object) {
-        return object.edit(root -> root.withObject("/metadata/labels").put(MANAGED_BY, MANAGER));
+        return object.edit(root ->
+                root.withObject("/metadata/labels")
+                        .put(MemberConnection.MANAGED_BY, MemberConnection.INSTALLER));
     }
 
     private static List<Document> loadResource(String file) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.portolan.api.schema.MemberCrds;
 import dev.portolan.api.version.PortolanVersion;
 import dev.portolan.daemon.client.KubectlApply;
+import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ConnectionMode;
 import dev.portolan.model.fixture.HelmChart;
@@ -147,7 +148,7 @@ class AgentChartIT {
                     object.kind() + "/" + object.name(),
                     object.edit(root ->
                                     root.withObject("/metadata/labels")
-                                            .put(MemberManifests.MANAGED_BY, ""))
+                                            .put(MemberConnection.MANAGED_BY, ""))
                             .node());
         }
         assertThat(byName).hasSameSizeAs(objects);

@@ -27,6 +27,14 @@ import java.util.function.BiFunction;
  * the member is unreachable or rejects the request. Thread-safe.
  */
 public final class MemberConnection implements AutoCloseable {
+    /**
+     * The label that says which tool has created an object of Portolan's installation in a member.
+     */
+    public static final String MANAGED_BY = "app.kubernetes.io/managed-by";
+
+    /** The value of {@link #MANAGED_BY} on the objects that {@code portolan unjoin} removes. */
+    public static final String INSTALLER = "portolan-join";
+
     private static final int MAX_CONFLICT_ATTEMPTS = 4;
 
     /**
@@ -310,6 +318,11 @@ public final class MemberConnection implements AutoCloseable {
                             .put("apiVersion", "v1")
                             .put("kind", "Namespace");
             content.withObject("/metadata").put("name", namespace.name());
+            if (namespace.equals(Namespace.SYSTEM)) {
+                // A member may be registered without a join. An unjoin removes only what has this
+                // label.
+                content.withObject("/metadata/labels").put(MANAGED_BY, INSTALLER);
+            }
             MemberApi.Response response =
                     api.send(
                             "POST",
