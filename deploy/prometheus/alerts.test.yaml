@@ -232,6 +232,17 @@ tests:
           exp_annotations: {summary: "Protected application shop/db has no primary.", runbook_url: deploy/prometheus/runbooks/PortolanApplicationDown.md}}]}
   - interval: 1m
     input_series:
+      - {series: 'portolan_dr_phase{job="portolan",instance="a",namespace="shop",application="db",phase="Degraded"}', values: 1x5}
+      - {series: 'portolan_dr_data_intact{job="portolan",instance="a",namespace="shop",application="db"}', values: 1 1 0x90}
+    alert_rule_test:
+      - {alertname: PortolanApplicationDegraded, eval_time: 1m}
+      - {alertname: PortolanApplicationDegraded, eval_time: 3m, exp_alerts: [{exp_labels: {severity: warning, job: portolan, namespace: shop, application: db},
+          exp_annotations: {summary: "A failover of shop/db would fail, or lose more than its RPO.", runbook_url: deploy/prometheus/runbooks/PortolanApplicationDegraded.md}}]}
+      - {alertname: PortolanDataVanished, eval_time: 3m, exp_alerts: [{exp_labels: {severity: warning, job: portolan, namespace: shop, application: db},
+          exp_annotations: {summary: "Application shop/db has lost more than half of its data.", runbook_url: deploy/prometheus/runbooks/PortolanDataVanished.md}}]}
+      - {alertname: PortolanDataVanished, eval_time: 70m}
+  - interval: 1m
+    input_series:
       - {series: 'portolan_dr_protected{job="portolan",instance="a",namespace="shop",application="db"}', values: 0x40}
       - {series: 'portolan_dr_protected{job="portolan",instance="a",namespace="shop",application="cart"}', values: 0x40}
       - {series: 'portolan_dr_phase{job="portolan",instance="a",namespace="shop",application="cart",phase="Fenced"}', values: 1x40}

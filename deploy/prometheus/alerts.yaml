@@ -197,16 +197,31 @@ groups:
   - name: portolan-recovery
     rules:
       - alert: PortolanApplicationDown
-        expr: max by (job, namespace, application) (portolan_dr_phase{phase=~"Fenced|FencingUnverified|FailingOver"}) == 1
+        expr: max by (job, namespace, application) (portolan_dr_phase{phase=~"Fenced|FencingUnverified|FailingOver|VolumeLost"}) == 1
         for: 2m
         labels: {severity: critical}
         annotations:
           summary: "Protected application {{ $labels.namespace }}/{{ $labels.application }} has no primary."
           runbook_url: '{{ or $externalLabels.portolan_runbooks "deploy/prometheus/runbooks" }}/PortolanApplicationDown.md'
+      - alert: PortolanApplicationDegraded
+        expr: max by (job, namespace, application) (portolan_dr_phase{phase="Degraded"}) == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A failover of {{ $labels.namespace }}/{{ $labels.application }} would fail, or lose more than its RPO."
+          runbook_url: '{{ or $externalLabels.portolan_runbooks "deploy/prometheus/runbooks" }}/PortolanApplicationDegraded.md'
+      - alert: PortolanDataVanished
+        expr: |
+          min by (job, namespace, application) (portolan_dr_data_intact) == 0
+          and max by (job, namespace, application) (max_over_time(portolan_dr_data_intact[1h])) == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "Application {{ $labels.namespace }}/{{ $labels.application }} has lost more than half of its data."
+          runbook_url: '{{ or $externalLabels.portolan_runbooks "deploy/prometheus/runbooks" }}/PortolanDataVanished.md'
       - alert: PortolanApplicationUnprotected
         expr: |
           max by (job, namespace, application) (portolan_dr_protected) == 0
-          unless max by (job, namespace, application) (portolan_dr_phase{phase=~"Fenced|FencingUnverified|FailingOver"})
+          unless max by (job, namespace, application) (portolan_dr_phase{phase=~"Fenced|FencingUnverified|FailingOver|VolumeLost|Degraded"})
         for: 30m
         labels: {severity: warning}
         annotations:

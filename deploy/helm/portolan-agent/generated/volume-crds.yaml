@@ -180,7 +180,24 @@ spec:
                     - "Prepare"
                     - "Apply"
                     - "Keep"
-                    description: "The primary verifies the generation, and then replaces its volumes with it. A secondary only keeps it."
+                    - "Send"
+                    description: "The primary verifies the generation, and then replaces its volumes with it. A secondary keeps it, or sends it to the primary."
+                  source:
+                    description: "The holder from which the primary receives the generation, if it lacks it."
+                    type: "object"
+                    required:
+                    - "member"
+                    - "group"
+                    properties:
+                      member:
+                        type: "string"
+                        description: "The member that holds the generation."
+                      group:
+                        type: "string"
+                        description: "The volume group whose snapshot it is, as NAMESPACE/APPLICATION/GROUP."
+                      copy:
+                        type: "string"
+                        description: "The name of a RetainedCopy; empty for the member's replica."
                   generation:
                     type: "integer"
                     format: "int64"
@@ -229,15 +246,23 @@ spec:
                         format: "int32"
                         minimum: 0
                         maximum: 1000
-                        default: 0
+                        default: 3
                         description: "The number of hours whose last generation is kept."
                       daily:
                         type: "integer"
                         format: "int32"
                         minimum: 0
                         maximum: 1000
-                        default: 0
+                        default: 3
                         description: "The number of days in UTC whose last generation is kept."
+                      gracePeriod:
+                        default: "168h"
+                        description: "The time for which generations are kept after most of the data has vanished, and after the protection has ended."
+                        type: "string"
+                        pattern: "^([0-9]+(\\.[0-9]+)?(ms|s|m|h|d))+$"
+                  skipOwners:
+                    type: "boolean"
+                    description: "Whether a restore leaves the owners of files to the storage."
                   bytesPerSecond:
                     type: "integer"
                     format: "int64"
@@ -427,6 +452,24 @@ spec:
               message:
                 type: "string"
                 description: "The reason why the agent cannot perform its role."
+              obstacle:
+                type: "object"
+                description: "A lasting problem with this member's volumes."
+                required:
+                - "reason"
+                properties:
+                  reason:
+                    type: "string"
+                    enum:
+                    - "ClaimDeleted"
+                    - "VolumeEmpty"
+                    - "VolumeReplaced"
+                    - "SnapshotFailed"
+                    - "RestoreFailed"
+                    description: "The kind of problem. With VolumeEmpty and VolumeReplaced, a claim is bound to another volume than the one that was written."
+                  message:
+                    type: "string"
+                    description: "The claim or the step that failed."
               generationEpoch:
                 type: "integer"
                 format: "int64"
@@ -476,7 +519,59 @@ spec:
                           type: "string"
                           format: "date-time"
                           description: "The time at which it was taken."
+                        source:
+                          description: "The holder of the generation, unless that is the group's primary."
+                          type: "object"
+                          required:
+                          - "member"
+                          - "group"
+                          properties:
+                            member:
+                              type: "string"
+                              description: "The member that holds the generation."
+                            group:
+                              type: "string"
+                              description: "The volume group whose snapshot it is, as NAMESPACE/APPLICATION/GROUP."
+                            copy:
+                              type: "string"
+                              description: "The name of a RetainedCopy; empty for the member's replica."
                     description: "The generations, newest first."
+                  beforeLosses:
+                    type: "array"
+                    maxItems: 16
+                    items:
+                      type: "object"
+                      description: "A retained generation, to which a Restore can roll a volume group back."
+                      required:
+                      - "generation"
+                      - "time"
+                      properties:
+                        generation:
+                          type: "integer"
+                          format: "int64"
+                          minimum: 0
+                          description: "The snapshot's number."
+                        time:
+                          type: "string"
+                          format: "date-time"
+                          description: "The time at which it was taken."
+                        source:
+                          description: "The holder of the generation, unless that is the group's primary."
+                          type: "object"
+                          required:
+                          - "member"
+                          - "group"
+                          properties:
+                            member:
+                              type: "string"
+                              description: "The member that holds the generation."
+                            group:
+                              type: "string"
+                              description: "The volume group whose snapshot it is, as NAMESPACE/APPLICATION/GROUP."
+                            copy:
+                              type: "string"
+                              description: "The name of a RetainedCopy; empty for the member's replica."
+                    description: "The generations that are kept because a later one lacks most of their data, newest first."
                   prepared:
                     type: "integer"
                     format: "int64"
@@ -544,6 +639,11 @@ spec:
                     format: "int64"
                     minimum: 0
                     description: "The epoch in which this member last wrote the volumes."
+                  volumes:
+                    type: "object"
+                    additionalProperties:
+                      type: "string"
+                    description: "The UID of the PersistentVolume that holds those writes, by claim."
                   usedGenerations:
                     type: "integer"
                     format: "int64"
@@ -664,3 +764,147 @@ spec:
                     failure:
                       type: "string"
                       description: "The reason why the restore failed."
+---
+apiVersion: "apiextensions.k8s.io/v1"
+kind: "CustomResourceDefinition"
+metadata:
+  name: "retainedcopies.portolan.dev"
+spec:
+  group: "portolan.dev"
+  scope: "Cluster"
+  names:
+    kind: "RetainedCopy"
+    plural: "retainedcopies"
+    singular: "retainedcopy"
+    categories:
+    - "portolan"
+  versions:
+  - name: "v1alpha1"
+    served: true
+    storage: true
+    additionalPrinterColumns:
+    - name: "Group"
+      type: "string"
+      jsonPath: ".status.group"
+      description: "The volume group whose protection has ended."
+    - name: "Member"
+      type: "string"
+      jsonPath: ".status.member"
+      description: "The member that holds the copy."
+    - name: "Until"
+      type: "string"
+      jsonPath: ".status.keepUntil"
+      description: "The end of the grace period."
+    - name: "Age"
+      type: "date"
+      jsonPath: ".metadata.creationTimestamp"
+      description: "The time since the object was created."
+    schema:
+      openAPIV3Schema:
+        type: "object"
+        description: "The snapshots that one node keeps of a volume group whose protection has ended. Its volume agent creates the object, and the control cluster mirrors it. Deleting the object deletes no data."
+        properties:
+          spec:
+            type: "object"
+            description: "The requests to the node's agent."
+            properties:
+              purge:
+                type: "boolean"
+                description: "Deletes the snapshots now. This cannot be undone."
+              send:
+                type: "object"
+                description: "The generation that a Restore needs. The control cluster sets it in the member."
+                required:
+                - "generation"
+                - "to"
+                properties:
+                  generation:
+                    type: "integer"
+                    format: "int64"
+                    minimum: 0
+                    description: "The snapshot's number."
+                  to:
+                    type: "object"
+                    description: "The agent of the primary that receives it."
+                    required:
+                    - "member"
+                    - "address"
+                    - "port"
+                    properties:
+                      member:
+                        description: "The receiving member."
+                        type: "string"
+                        pattern: "^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$"
+                      address:
+                        type: "string"
+                        description: "The agent's address."
+                      port:
+                        type: "integer"
+                        format: "int32"
+                        minimum: 1
+                        maximum: 65535
+                        description: "The agent's port."
+          status:
+            type: "object"
+            description: "The place and the content of the copy."
+            required:
+            - "member"
+            - "group"
+            - "keepUntil"
+            properties:
+              member:
+                description: "The member that holds the copy."
+                type: "string"
+                pattern: "^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$"
+              node:
+                type: "string"
+                maxLength: 253
+                description: "The node that holds the copy."
+              group:
+                type: "string"
+                description: "The volume group as NAMESPACE/APPLICATION/GROUP."
+              points:
+                type: "array"
+                maxItems: 256
+                items:
+                  type: "object"
+                  description: "A retained generation, to which a Restore can roll a volume group back."
+                  required:
+                  - "generation"
+                  - "time"
+                  properties:
+                    generation:
+                      type: "integer"
+                      format: "int64"
+                      minimum: 0
+                      description: "The snapshot's number."
+                    time:
+                      type: "string"
+                      format: "date-time"
+                      description: "The time at which it was taken."
+                    source:
+                      description: "The holder of the generation, unless that is the group's primary."
+                      type: "object"
+                      required:
+                      - "member"
+                      - "group"
+                      properties:
+                        member:
+                          type: "string"
+                          description: "The member that holds the generation."
+                        group:
+                          type: "string"
+                          description: "The volume group whose snapshot it is, as NAMESPACE/APPLICATION/GROUP."
+                        copy:
+                          type: "string"
+                          description: "The name of a RetainedCopy; empty for the member's replica."
+                description: "The generations, newest first."
+              bytes:
+                type: "integer"
+                format: "int64"
+                minimum: 0
+                description: "The room that the copy takes on the node."
+              keepUntil:
+                type: "string"
+                format: "date-time"
+                description: "The end of the grace period, at which the agent deletes the copy."

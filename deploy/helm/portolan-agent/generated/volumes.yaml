@@ -4,7 +4,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: {name: "portolan:member-volumes", labels: {portolan.dev/aggregate-to-member: "true"}}
 rules:
-  - {apiGroups: [portolan.dev], resources: [volumegroups, volumedrills], verbs: [get, list, watch, create, patch, delete]}
+  - {apiGroups: [portolan.dev], resources: [volumegroups, volumedrills, retainedcopies], verbs: [get, list, watch, create, patch, delete]}
 ---
 apiVersion: v1
 kind: ServiceAccount
@@ -15,6 +15,7 @@ kind: ClusterRole
 metadata: {name: "portolan:volumes"}
 rules:
   - {apiGroups: [portolan.dev], resources: [volumegroups, volumedrills], verbs: [get, list, watch]}
+  - {apiGroups: [portolan.dev], resources: [retainedcopies], verbs: [list, watch, create, delete]}
   - {apiGroups: [portolan.dev], resources: [volumedrills/status], verbs: [patch]}
   - {apiGroups: [portolan.dev], resources: [volumegroups/status], verbs: [update]}
   - {apiGroups: [""], resources: [pods], verbs: [list, watch, create, delete]}
@@ -49,6 +50,8 @@ kind: DaemonSet
 metadata: {name: portolan-volumes, namespace: portolan-system}
 spec:
   selector: {matchLabels: {app.kubernetes.io/name: portolan-volumes}}
+  # The old agent renews the leases until the new one does.
+  updateStrategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}
   template:
     metadata: {labels: {app.kubernetes.io/name: portolan-volumes}}
     spec:
@@ -70,7 +73,7 @@ spec:
             - name: JDK_JAVA_OPTIONS
               value: -Xms32m -Xmx384m -XX:+UseSerialGC -XX:-UsePerfData -XX:+UseCompactObjectHeaders -XX:CompileThresholdScaling=2
           # A rolling update must not go on before the new agent renews the leases of its node.
-          startupProbe: {tcpSocket: {port: 7071}, periodSeconds: 1, failureThreshold: 300}
+          startupProbe: {exec: {command: [/opt/portolan/fence, exists, /tmp/started]}, periodSeconds: 2, timeoutSeconds: 10, failureThreshold: 300}
           resources: {requests: {cpu: 100m, memory: 200Mi}, limits: {memory: 768Mi}}
           securityContext: {privileged: true, runAsUser: 0, runAsGroup: 0, readOnlyRootFilesystem: true}
           volumeMounts:

@@ -2,6 +2,7 @@
 //
 //   fence gate            the init container of a protected pod: blocks until it is admitted
 //   fence admit PID       lets a gate exit
+//   fence exists FILE     the agent's startup probe: succeeds if the file exists
 //   fence watchdog DIR    starts the node's watchdog unless it runs; --here keeps it in the caller's mount namespace and cgroups
 //
 // The watchdog reads DIR/*.lease. The first line of such a file is a deadline in milliseconds of CLOCK_BOOTTIME, which also
@@ -183,8 +184,9 @@ int main(int count, char **arguments) {
         if (kill(atoi(arguments[2]), ADMIT_SIGNAL) != 0 && errno != ESRCH) fail("signal the gate");
         return 0;
     }
+    if (count == 3 && strcmp(command, "exists") == 0) return access(arguments[2], F_OK) != 0;
     bool here = count == 4 && strcmp(arguments[3], "--here") == 0;
     if ((count == 3 || here) && strcmp(command, "watchdog") == 0) return watchdog(arguments[2], here);
-    fputs("usage: fence gate | fence admit PID | fence watchdog DIR [--here]\n", stderr);
+    fputs("usage: fence gate | fence admit PID | fence exists FILE | fence watchdog DIR [--here]\n", stderr);
     return 2;
 }

@@ -19,6 +19,7 @@ import dev.portolan.model.service.ZoneDelegation;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.ReplicationPolicy;
+import dev.portolan.model.volume.RetainedCopy;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.workload.ResourceInterpreter;
 
@@ -47,6 +48,7 @@ final class ModelDecodingCheck implements AdmissionCheck {
                             ProtectedApplication::readWithinLimits),
                     Map.entry(ResourceType.VOLUME_GROUPS, VolumeGroup::read),
                     Map.entry(ResourceType.RECOVERY_OPERATIONS, RecoveryOperation::read),
+                    Map.entry(ResourceType.RETAINED_COPIES, RetainedCopy::read),
                     Map.entry(ResourceType.RESOURCE_INTERPRETERS, ResourceInterpreter::validate),
                     Map.entry(ResourceType.SCALING_SCHEDULES, ScalingSchedule::read),
                     Map.entry(ResourceType.GLOBAL_NAMES, GlobalName::read),

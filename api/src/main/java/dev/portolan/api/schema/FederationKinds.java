@@ -28,6 +28,7 @@ final class FederationKinds {
                     "replicationpolicies",
                     "protectedapplications",
                     "recoveryoperations",
+                    "retainedcopies",
                     "dnsendpoints",
                     "clusterprofiles",
                     "serviceexports",

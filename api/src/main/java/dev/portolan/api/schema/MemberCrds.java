@@ -28,7 +28,10 @@ public final class MemberCrds {
 
     /** Returns the definitions that a member needs for volume replication and drills. */
     public static List<Document> volumeDefinitions() {
-        return List.of(definition("volumegroups"), definition("volumedrills"));
+        return List.of(
+                definition("volumegroups"),
+                definition("volumedrills"),
+                definition("retainedcopies"));
     }
 
     private static Document definition(String plural) {

@@ -16,6 +16,7 @@ final class MemberKinds {
                                 "volumesnapshots",
                                 "volumegroups",
                                 "volumedrills",
+                                "retainedcopies",
                                 "clusterprofiles",
                                 "clusterproperties",
                                 "serviceexports",

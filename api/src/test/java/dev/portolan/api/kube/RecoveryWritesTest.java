@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
+
 /**
  * Tests the authorization and admission of disaster recovery objects. The user edda is a tenant.
  */
@@ -33,6 +35,40 @@ final class RecoveryWritesTest {
                                         "{'spec':{'dependsOn':['cart']}}")
                                 .text("message"))
                 .contains("default/cart -> default/db -> default/cart");
+    }
+
+    @Test
+    void deletingAProtectedClaimOrApplicationGetsAWarning() {
+        String core = "/api/v1/namespaces/default/persistentvolumeclaims";
+        api.expect(201, "root", "POST", PORTOLAN_API + "protectedapplications", application("db"));
+        api.expect(
+                201,
+                "root",
+                "POST",
+                "/apis/apps/v1/namespaces/default/statefulsets",
+                """
+                {'metadata':{'name':'db'},'spec':{'selector':{'matchLabels':{'app':'db'}},'template':{'metadata':{'labels':{'app':'db'}},
+                 'spec':{'containers':[{'name':'db','image':'db'}],'volumes':[{'name':'data','persistentVolumeClaim':{'claimName':'data'}}]}}}}
+                """);
+        for (String claim : List.of("data", "other")) {
+            api.expect(
+                    201,
+                    "root",
+                    "POST",
+                    core,
+                    "{'metadata':{'name':'%s'},'spec':{'accessModes':['ReadWriteOnce'],'resources':{'requests':{'storage':'1Gi'}}}}"
+                            .formatted(claim));
+        }
+
+        assertThat(api.delete(core + "/other", "").warnings()).isEmpty();
+        assertThat(api.delete(core + "/data", "").warnings())
+                .singleElement()
+                .asString()
+                .contains("claim data holds the data of ProtectedApplication db");
+        assertThat(api.delete(PORTOLAN_API + "protectedapplications/db", "").warnings())
+                .singleElement()
+                .asString()
+                .contains("portolan dr retained");
     }
 
     @Test

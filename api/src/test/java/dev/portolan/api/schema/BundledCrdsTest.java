@@ -28,6 +28,7 @@ import dev.portolan.model.service.MemberService;
 import dev.portolan.model.service.ZoneDelegation;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ReplicationPolicy;
+import dev.portolan.model.volume.RetainedCopy;
 import dev.portolan.model.volume.VolumeDrill;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
@@ -80,6 +81,8 @@ class BundledCrdsTest {
                 Arguments.of("replicationpolicies", "spec", ReplicationPolicy.Spec.class),
                 Arguments.of("protectedapplications", "spec", ProtectedApplication.Spec.class),
                 Arguments.of("protectedapplications", "status", ProtectedApplication.Status.class),
+                Arguments.of("retainedcopies", "spec", RetainedCopy.Spec.class),
+                Arguments.of("retainedcopies", "status", RetainedCopy.Status.class),
                 Arguments.of("volumedrills", "spec", VolumeDrill.Spec.class),
                 Arguments.of("volumedrills", "status", VolumeDrill.Status.class),
                 Arguments.of("volumegroups", "spec", VolumeGroup.Spec.class),

@@ -234,6 +234,27 @@ final class ProtectedPostgres implements AutoCloseable {
                 .allSatisfy(commit -> assertThat(commit.time()).isBetween(after, until));
     }
 
+    /**
+     * Waits until a new volume has been filled and takes commits, and checks that the reported
+     * bounds cover the loss.
+     */
+    void awaitRestoreOfLostVolume(Instant deleted) {
+        eventually(() -> {
+            assertThat(status("lastRecovery.type")).as(status("reason")).isEqualTo("Restore");
+            assertThat(Instant.parse(status("lastRecovery.startTime"))).isAfter(deleted);
+        });
+        awaitProtected();
+        Instant after = Instant.parse(status("lastRecovery.lostAfter"));
+        Instant until = Instant.parse(status("lastRecovery.lostUntil"));
+        assertThat(after)
+                .as("the snapshot, given an RPO of 10 s")
+                .isAfter(deleted.minusSeconds(10));
+        assertThat(newlyLost())
+                .allSatisfy(commit -> assertThat(commit.time()).isBetween(after, until));
+        onPrimary()
+                .exec(POD, "pg_amcheck --install-missing --heapallindexed --parent-check postgres");
+    }
+
     /** Ends the protection, and waits until the members have no VolumeGroup. */
     void unprotect() {
         control().run("delete", APPLICATION, "--ignore-not-found", "--timeout=120s");

@@ -169,6 +169,37 @@ class VolumeFailoverIT {
         assertThat(failback.lostCommits()).isZero();
     }
 
+    @Order(3)
+    @Test
+    void aDeletedClaimIsFilledAgainFromTheNewestSnapshot() {
+        Instant deleted = Instant.now();
+        postgres.onPrimary().run("delete", "pvc/data-postgres-0", "--wait=false");
+        eventually(() ->
+                assertThat(postgres.status("phase") + ": " + postgres.status("reason"))
+                        .startsWith("Degraded")
+                        .endsWith("is being deleted"));
+
+        postgres.onPrimary().run("delete", "pod/postgres-0");
+        postgres.awaitRestoreOfLostVolume(deleted);
+    }
+
+    @Order(3)
+    @Test
+    @Tag("long")
+    void anUpgradeOfAllAgentsStopsNoPod() {
+        String started = postgres.sql("select pg_postmaster_start_time()");
+
+        LabFederation.inEachMember(member -> {
+            LabKubectl system = federation.member(member).in("portolan-system");
+            system.run("rollout", "restart", "daemonset/portolan-volumes");
+            system.run("rollout", "status", "daemonset/portolan-volumes", "--timeout=5m");
+        });
+
+        postgres.awaitCommitAfter(Instant.now().plus(TWO_LEASES));
+        postgres.awaitProtected();
+        assertThat(postgres.sql("select pg_postmaster_start_time()")).isEqualTo(started);
+    }
+
     @Order(4)
     @Tag("long")
     @Test

@@ -7,17 +7,21 @@ import dev.portolan.daemon.recovery.ProtectionReport;
 import dev.portolan.daemon.recovery.RecoveryClient;
 import dev.portolan.daemon.recovery.RecoveryPlan;
 import dev.portolan.daemon.recovery.RecoveryRun;
+import dev.portolan.daemon.recovery.RetainedReport;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.DrillOptions;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.model.volume.RetainedCopy;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -239,6 +243,90 @@ public final class DrCommand {
             output.print(
                     Map.of("discarded", discarded),
                     "each member deletes them as soon as it is reachable");
+        }
+    }
+
+    @Command(
+            name = "retained",
+            description =
+                    "Lists the snapshots that are kept of applications whose protection has ended.")
+    void retained(
+            @Option(
+                            names = {"-n", "--namespace"},
+                            paramLabel = "NAMESPACE",
+                            description = "The applications' former namespace (default: all).")
+                    Optional<String> namespace) {
+        try (ControlClient control = new ControlClient(server.kubeconfig())) {
+            var report =
+                    new RetainedReport(
+                            new RecoveryClient(control)
+                                    .retainedCopies(
+                                            namespace.map(Namespace::of).orElse(Namespace.NONE)));
+            output.print(report, report.text());
+        }
+    }
+
+    @Command(
+            name = "purge",
+            description =
+                    "Deletes the retained snapshots of a former application from all nodes. This"
+                            + " cannot be undone.")
+    int purge(
+            @Mixin ChangeTracker change,
+            @Parameters(
+                            paramLabel = "FORMER_APP",
+                            description = "The name that the ProtectedApplication had.")
+                    String application,
+            @Option(
+                            names = {"-n", "--namespace"},
+                            paramLabel = "NAMESPACE",
+                            required = true,
+                            description = "Its namespace.")
+                    String namespaceName,
+            @Option(
+                            names = "--timeout",
+                            paramLabel = "SECONDS",
+                            defaultValue = "120",
+                            description =
+                                    "The time to wait for the nodes (default: ${DEFAULT-VALUE}). An"
+                                            + " unreachable one deletes its copy when it returns.")
+                    int timeoutSeconds,
+            @Option(
+                            names = {"-y", "--yes"},
+                            description = "Proceeds without asking.")
+                    boolean yes)
+            throws IOException, InterruptedException {
+        try (ControlClient control = new ControlClient(server.kubeconfig())) {
+            var client = new RecoveryClient(control);
+            Namespace namespace = Namespace.of(namespaceName);
+            List<RetainedCopy> copies =
+                    client.retainedCopies(namespace).stream()
+                            .filter(copy -> copy.belongsTo(namespace, application))
+                            .toList();
+            if (copies.isEmpty()) {
+                throw new ClientException(
+                        "no snapshots of "
+                                + namespace
+                                + "/"
+                                + application
+                                + " are retained; see `portolan dr retained`");
+            }
+            output.progress(
+                    "These snapshots are deleted for good:\n" + new RetainedReport(copies).text());
+            if (!yes) {
+                confirm();
+            }
+            change.beginSteps(
+                    "run `portolan dr retained`, which lists a copy until its node has deleted it");
+            copies.forEach(client::purge);
+            List<RetainedCopy> left = client.awaitPurge(copies, Duration.ofSeconds(timeoutSeconds));
+            output.print(
+                    Map.of("purged", copies.size() - left.size(), "pending", left),
+                    left.isEmpty()
+                            ? "purged"
+                            : "these copies are deleted when their nodes respond:\n"
+                                    + new RetainedReport(left).text());
+            return (left.isEmpty() ? ExitCode.SUCCESS : ExitCode.UNFINISHED).value();
         }
     }
 

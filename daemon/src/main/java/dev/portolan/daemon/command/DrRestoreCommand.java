@@ -6,9 +6,11 @@ import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.recovery.RecoveryClient;
 import dev.portolan.daemon.recovery.RecoveryRun;
 import dev.portolan.daemon.recovery.RestorePlan;
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RestorePoint;
+import dev.portolan.model.volume.RetainedCopy;
 
 import org.jspecify.annotations.Nullable;
 
@@ -22,10 +24,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 
 /** {@code portolan dr restore}: rolls an application back to an older generation. */
 @Command(
@@ -41,6 +45,14 @@ final class DrRestoreCommand implements Callable<Integer> {
 
     @ArgGroup(multiplicity = "1")
     private PointOptions point = new PointOptions();
+
+    @Option(
+            names = "--retained-from",
+            paramLabel = "FORMER_APP",
+            description =
+                    "Chooses among the retained snapshots of a former application of this"
+                        + " namespace. It may have had the same name. See `portolan dr retained`.")
+    private @Nullable String retainedFrom;
 
     @Option(
             names = {"-y", "--yes"},
@@ -59,6 +71,9 @@ final class DrRestoreCommand implements Callable<Integer> {
     static final class PointOptions {
         @Option(names = "--list", description = "Shows the restore points, and changes nothing.")
         private boolean list;
+
+        @Option(names = "--latest", description = "Chooses each volume group's newest snapshot.")
+        private boolean latest;
 
         @Option(
                 names = "--as-of",
@@ -90,20 +105,24 @@ final class DrRestoreCommand implements Callable<Integer> {
             if (selected.size() > 1) {
                 throw new ClientException("a restore applies to one application; name it");
             }
+            Map<String, List<RestorePoint>> points = availablePoints(client, selected.getFirst());
             if (point.list) {
-                Map<String, List<RestorePoint>> points =
-                        selected.getFirst().status().restorePoints();
                 output.print(points, RestorePlan.table(points, Instant.now()));
                 return 0;
             }
             RestorePlan plan =
                     RestorePlan.of(
                             selected.getFirst(),
+                            points,
                             new RestorePoint.Choice(
-                                    Optional.ofNullable(point.asOf).map(OffsetDateTime::toInstant),
+                                    point.latest
+                                            ? Optional.of(newestTime(points))
+                                            : Optional.ofNullable(point.asOf)
+                                                    .map(OffsetDateTime::toInstant),
                                     Optional.ofNullable(point.generation)
                                             .map(number -> new Generation(Math.max(0, number))),
-                                    Optional.empty()));
+                                    Optional.empty(),
+                                    Optional.ofNullable(retainedFrom)));
             output.progress(plan.report(Instant.now()));
             if (!yes) {
                 dr.confirm();
@@ -120,5 +139,35 @@ final class DrRestoreCommand implements Callable<Integer> {
                     outcome.succeeded() ? "restored" : "the restore did not complete");
             return DrCommand.exitCode(List.of(outcome)).value();
         }
+    }
+
+    private Map<String, List<RestorePoint>> availablePoints(
+            RecoveryClient client, ProtectedApplication application) {
+        Map<String, List<RestorePoint>> own = application.status().restorePoints();
+        String former = retainedFrom;
+        if (former == null) {
+            return own;
+        }
+        Predicate<ClusterName> ready = client.readyMembers();
+        List<RetainedCopy> copies =
+                client.retainedCopies(application.namespace()).stream()
+                        .filter(copy ->
+                                copy.belongsTo(application.namespace(), former)
+                                        && ready.test(copy.status().member()))
+                        .toList();
+        if (copies.isEmpty()) {
+            throw new ClientException(
+                    "no ready member retains snapshots of %s/%s; `portolan dr retained` lists the former applications"
+                            .formatted(application.namespace(), former));
+        }
+        return RetainedCopy.pointsFor(copies, own.keySet());
+    }
+
+    private static Instant newestTime(Map<String, List<RestorePoint>> points) {
+        return points.values().stream()
+                .flatMap(List::stream)
+                .map(RestorePoint::time)
+                .max(Comparator.naturalOrder())
+                .orElse(Instant.EPOCH);
     }
 }

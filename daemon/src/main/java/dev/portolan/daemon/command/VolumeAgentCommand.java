@@ -40,6 +40,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 
 /**
  * {@code portolan volume-agent}: the process that {@code portolan join --volumes} runs on each
@@ -54,6 +55,9 @@ public final class VolumeAgentCommand implements Callable<Integer> {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
     private static final Path DATA_DIRECTORY = Path.of("/var/lib/portolan-volumes");
     private static final Path TLS_DIRECTORY = Path.of("/etc/portolan");
+
+    /** The startup probe looks for this file. A port would not do: the predecessor has the same. */
+    private static final Path STARTED_FILE = Path.of("/tmp/started");
 
     @Option(
             names = "--member",
@@ -114,15 +118,20 @@ public final class VolumeAgentCommand implements Callable<Integer> {
                             + " `portolan join --volumes`");
         }
         try (var lifecycle = new ComponentLifecycle()) {
-            start(lifecycle);
-            Thread.currentThread().join();
-            return 0;
+            Files.deleteIfExists(STARTED_FILE);
+            Supplier<VolumeAgent> starter = prepare(lifecycle);
+            while (true) {
+                VolumeAgent agent = starter.get();
+                Files.writeString(STARTED_FILE, "");
+                agent.awaitEndOfSuccessor();
+            }
         } catch (IOException | ReplicationException e) {
             throw new ClientException("the volume agent cannot start", e);
         }
     }
 
-    private void start(ComponentLifecycle lifecycle) throws IOException {
+    /** Starts the clients, and returns the function that starts an agent on them. */
+    private Supplier<VolumeAgent> prepare(ComponentLifecycle lifecycle) throws IOException {
         NodeFiles files = NodeFiles.ofHost(kubeletDirectory);
         var watchdog = new Watchdog(files, Path.of(GateContainer.COMMAND.getFirst()));
         watchdog.ensureRunning();
@@ -155,9 +164,13 @@ public final class VolumeAgentCommand implements Callable<Integer> {
         PeerTls tls = PeerTls.fromPem(readTls("ca.crt"), readTls("tls.crt"), readTls("tls.key"));
         VolumeAgentOptions options = VolumeAgentOptions.defaults(tls);
         KubernetesDrillApi drills = lifecycle.add("drills", new KubernetesDrillApi(connection));
-        lifecycle
-                .add("agent", VolumeAgent.start(member, ports, DATA_DIRECTORY, options))
-                .serveDrills(drills, ports, options);
+        return () -> {
+            VolumeAgent agent =
+                    lifecycle.add(
+                            "agent", VolumeAgent.start(member, ports, DATA_DIRECTORY, options));
+            agent.serveDrills(drills, ports, options);
+            return agent;
+        };
     }
 
     private static String readTls(String file) throws IOException {

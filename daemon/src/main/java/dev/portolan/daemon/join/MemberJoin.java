@@ -136,8 +136,9 @@ public final class MemberJoin {
                     .forEach(object -> cluster.delete(ClusterClient.keyOf(object)));
             cluster.delete(VolumeCertificates.MEMBER_SECRET);
             progress.accept(
-                    "removed the volume agent; its files stay in /var/lib/portolan-volumes on the"
-                            + " nodes");
+                    "removed the volume agent. Snapshots that were not purged (`portolan dr purge`)"
+                        + " stay in /var/lib/portolan-volumes on the nodes, until you delete that"
+                        + " directory");
         }
         if (planner.revokesEarlierTokens()) {
             cluster.delete(

@@ -13,7 +13,9 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.model.volume.RetainedCopy;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -27,6 +29,7 @@ import java.util.stream.Collectors;
  */
 public final class RecoveryClient {
     private static final int FORBIDDEN = 403;
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final ControlClient control;
 
@@ -73,6 +76,42 @@ public final class RecoveryClient {
                         .map(MemberCluster::name)
                         .collect(Collectors.toSet());
         return ready::contains;
+    }
+
+    /** Returns the retained copies of one namespace or, for {@link Namespace#NONE}, of all. */
+    public List<RetainedCopy> retainedCopies(Namespace namespace) {
+        return control.list(path(ResourceType.RETAINED_COPIES, Namespace.NONE, "")).stream()
+                .map(RetainedCopy::read)
+                .filter(copy -> namespace.isNone() || copy.group().namespace().equals(namespace))
+                .toList();
+    }
+
+    /** Asks a node to delete a retained copy. */
+    public void purge(RetainedCopy copy) {
+        ControlClient.require(
+                control.send(
+                        "PATCH",
+                        path(ResourceType.RETAINED_COPIES, Namespace.NONE, copy.name()),
+                        "application/merge-patch+json",
+                        "{\"spec\": {\"purge\": true}}"),
+                "purging " + copy.name());
+    }
+
+    /** Waits until purged copies are gone, and returns those that are not. */
+    public List<RetainedCopy> awaitPurge(List<RetainedCopy> copies, Duration timeout)
+            throws InterruptedException {
+        Set<String> names = copies.stream().map(RetainedCopy::name).collect(Collectors.toSet());
+        long startNanos = System.nanoTime();
+        while (true) {
+            List<RetainedCopy> left =
+                    retainedCopies(Namespace.NONE).stream()
+                            .filter(copy -> names.contains(copy.name()))
+                            .toList();
+            if (left.isEmpty() || System.nanoTime() - startNanos >= timeout.toNanos()) {
+                return left;
+            }
+            Thread.sleep(POLL_INTERVAL);
+        }
     }
 
     /** Asks the members to delete the unreplicated writes of these epochs. */

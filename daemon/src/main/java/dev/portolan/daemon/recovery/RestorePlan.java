@@ -29,24 +29,27 @@ public record RestorePlan(
         RestorePoint.Choice choice,
         Map<String, RestorePoint> points) {
     /**
-     * Plans a restore from the application's status.
+     * Plans a restore.
      *
+     * @param available the points of each volume group, newest first
      * @throws ClientException if a group has no such point
      */
-    public static RestorePlan of(ProtectedApplication application, RestorePoint.Choice choice) {
-        ProtectedApplication.Status status = application.status();
+    public static RestorePlan of(
+            ProtectedApplication application,
+            Map<String, List<RestorePoint>> available,
+            RestorePoint.Choice choice) {
         Optional<String> refusal = CsiAddons.refusal(application, RecoveryOperation.Type.Restore);
         if (refusal.isPresent()) {
             throw new ClientException(refusal.get());
         }
-        if (status.restorePoints().isEmpty()) {
+        if (available.isEmpty()) {
             throw new ClientException(
                     application.qualifiedName()
                             + " has no restore points yet; see `portolan dr status`");
         }
         Map<String, RestorePoint> points;
         try {
-            points = choice.resolve(status.restorePoints());
+            points = choice.resolve(available);
         } catch (IllegalArgumentException e) {
             throw new ClientException(String.valueOf(e.getMessage()));
         }
@@ -54,7 +57,8 @@ public record RestorePlan(
                 points.values().stream().map(RestorePoint::time).min(Comparator.naturalOrder());
         return new RestorePlan(
                 application,
-                new RestorePoint.Choice(choice.asOf(), choice.generation(), oldest),
+                new RestorePoint.Choice(
+                        choice.asOf(), choice.generation(), oldest, choice.retainedFrom()),
                 points);
     }
 
@@ -79,7 +83,7 @@ public record RestorePlan(
     /** Formats restore points, which are given by volume group. */
     public static String table(Map<String, List<RestorePoint>> points, Instant now) {
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("GROUP", "GENERATION", "TIME", "AGE"));
+        rows.add(List.of("GROUP", "GENERATION", "TIME", "AGE", "HELD BY"));
         new TreeMap<>(points)
                 .forEach((group, retained) ->
                         retained.forEach(point ->
@@ -88,7 +92,10 @@ public record RestorePlan(
                                                 group,
                                                 point.generation().toString(),
                                                 point.time().toString(),
-                                                age(point.time(), now)))));
+                                                age(point.time(), now),
+                                                point.source()
+                                                        .map(source -> source.member().value())
+                                                        .orElse("the primary")))));
         return ExplainReport.table(rows);
     }
 

@@ -21,9 +21,12 @@ import java.time.Instant;
  */
 final class RecoveryMetrics {
     private static final Family PROTECTED =
+            new Family("portolan_dr_protected", "1 if a failover would work now, otherwise 0.");
+    private static final Family DATA_INTACT =
             new Family(
-                    "portolan_dr_protected",
-                    "1 if enough members hold a complete copy, otherwise 0.");
+                    "portolan_dr_data_intact",
+                    "0 while a snapshot is pinned because most of the data has vanished, otherwise"
+                            + " 1.");
     private static final Family PHASE =
             new Family("portolan_dr_phase", "1 for the application's current phase.");
     private static final Family EPOCH =
@@ -86,6 +89,11 @@ final class RecoveryMetrics {
                         application.name());
         samples.add(PROTECTED, labels, status.phase().equals("Protected"));
         samples.add(PHASE, labels.add("phase", status.phase()), 1);
+        samples.add(
+                DATA_INTACT,
+                labels,
+                status.conditions().stream()
+                        .noneMatch(condition -> condition.type().equals("DataIntact")));
         samples.add(EPOCH, labels, (double) status.epoch().value());
         for (ReplicaStatus replica : status.replicas()) {
             replica.cutTime()

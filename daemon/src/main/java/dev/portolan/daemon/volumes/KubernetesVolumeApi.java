@@ -16,6 +16,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.RetainedCopy;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.ReplicationException;
@@ -43,11 +44,15 @@ public final class KubernetesVolumeApi implements MemberVolumeApi, NodeApi, Auto
             new ApiCatalog.Resource(ResourceType.VOLUME_GROUPS, "v1alpha1", VolumeGroup.KIND, true);
     private static final ApiCatalog.Resource PODS =
             new ApiCatalog.Resource(ResourceType.PODS, "v1", "Pod", true);
+    private static final ApiCatalog.Resource RETAINED_COPIES =
+            new ApiCatalog.Resource(
+                    ResourceType.RETAINED_COPIES, "v1alpha1", RetainedCopy.KIND, false);
     private static final int MAX_CONFLICTS = 4;
 
     private final MemberApi api;
     private final KubernetesClient client;
     private final ObjectCache groups;
+    private final ObjectCache retainedCopies;
     private final Optional<ObjectCache> pods;
 
     /**
@@ -59,7 +64,18 @@ public final class KubernetesVolumeApi implements MemberVolumeApi, NodeApi, Auto
     public KubernetesVolumeApi(MemberConnection connection, Optional<String> node) {
         api = connection.api();
         client = connection.client();
-        groups = new ObjectCache(connection, GROUPS, Map.of(), KubernetesVolumeApi::ifReadable);
+        groups =
+                new ObjectCache(
+                        connection,
+                        GROUPS,
+                        Map.of(),
+                        group -> ifReadable(group, VolumeGroup.class, VolumeGroup::read));
+        retainedCopies =
+                new ObjectCache(
+                        connection,
+                        RETAINED_COPIES,
+                        Map.of(),
+                        copy -> ifReadable(copy, RetainedCopy.class, RetainedCopy::read));
         pods =
                 node.map(name ->
                         new ObjectCache(
@@ -69,15 +85,17 @@ public final class KubernetesVolumeApi implements MemberVolumeApi, NodeApi, Auto
                                 NodeApi::reducePod));
     }
 
-    private static Optional<Document> ifReadable(Document group) {
+    private static <T> Optional<Document> ifReadable(
+            Document object, Class<T> type, Function<Document, T> reader) {
         try {
-            var _ = group.decodeCached(VolumeGroup.class, VolumeGroup::read);
-            return Optional.of(group);
+            var _ = object.decodeCached(type, reader);
+            return Optional.of(object);
         } catch (DocumentException e) {
             LOG.warn(
-                    "event=volume-group-unreadable object={}/{} reason=\"{}\"",
-                    group.namespace(),
-                    group.name(),
+                    "event=object-unreadable kind={} object={}/{} reason=\"{}\"",
+                    type.getSimpleName(),
+                    object.namespace(),
+                    object.name(),
                     e.getMessage());
             return Optional.empty();
         }
@@ -121,9 +139,13 @@ public final class KubernetesVolumeApi implements MemberVolumeApi, NodeApi, Auto
     }
 
     @Override
-    public Optional<Bytes> claimSize(Namespace namespace, String claim) {
-        return get(new ResourceKey(ResourceType.VOLUME_CLAIMS, namespace, claim))
-                .map(KubernetesVolumeApi::requestedSize);
+    public Optional<Claim> claim(Namespace namespace, String name) {
+        return get(new ResourceKey(ResourceType.VOLUME_CLAIMS, namespace, name))
+                .map(claim ->
+                        new Claim(
+                                requestedSize(claim),
+                                !claim.text("spec", "volumeName").isEmpty(),
+                                claim.has("metadata", "deletionTimestamp")));
     }
 
     private static Bytes requestedSize(Document claim) {
@@ -177,6 +199,27 @@ public final class KubernetesVolumeApi implements MemberVolumeApi, NodeApi, Auto
                                 spec.put("storageClassName", storage.storageClass());
                             }
                         }));
+    }
+
+    @Override
+    public List<RetainedCopy> listRetainedCopies() {
+        return retainedCopies
+                .objects()
+                .orElseThrow(() ->
+                        new ReplicationException("the RetainedCopies have not been listed yet"))
+                .stream()
+                .map(copy -> copy.decodeCached(RetainedCopy.class, RetainedCopy::read))
+                .toList();
+    }
+
+    @Override
+    public void createRetainedCopy(RetainedCopy copy) {
+        send("POST", RETAINED_COPIES.path("", ""), copy.statusDocument(), 409);
+    }
+
+    @Override
+    public void deleteRetainedCopy(String name) {
+        send("DELETE", RETAINED_COPIES.path("", name), null, 404);
     }
 
     @Override
@@ -268,6 +311,7 @@ public final class KubernetesVolumeApi implements MemberVolumeApi, NodeApi, Auto
     @Override
     public void close() {
         groups.close();
+        retainedCopies.close();
         pods.ifPresent(ObjectCache::close);
     }
 }

@@ -56,6 +56,7 @@ class BrokenConnectionsIT {
             doctor                |                                  | READS
             dr fetch              | db --member-kubeconfig CONFIG    | READS
             dr plan               | db                               | READS
+            dr retained           |                                  | READS
             dr status             |                                  | READS
             encryption remove-key | DIR/keys KEY                     | READS
             encryption status     |                                  | READS
@@ -73,6 +74,7 @@ class BrokenConnectionsIT {
             dr drill              | db --yes                         | WRITES_LATER
             dr failback           | db --yes                         | WRITES_LATER
             dr failover           | db --yes                         | WRITES_LATER
+            dr purge              | db -n shop --yes                 | WRITES_LATER
             dr relocate           | db --yes                         | WRITES_LATER
             dr restore            | db --yes --generation 1          | WRITES_LATER
             join                  | a --member-kubeconfig CONFIG     | WRITES_LATER

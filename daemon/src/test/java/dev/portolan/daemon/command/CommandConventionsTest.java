@@ -54,6 +54,7 @@ class CommandConventionsTest {
                         "doctor",
                         "dr fetch",
                         "dr plan",
+                        "dr retained",
                         "dr status",
                         "encryption add-key",
                         "encryption remove-key",

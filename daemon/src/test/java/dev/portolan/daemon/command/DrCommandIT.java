@@ -212,6 +212,15 @@ class DrCommandIT {
             String namespace = "/api/v1/namespaces/shop";
             ControlClient.require(federation.client().send("DELETE", namespace, "", ""), "delete");
             await().atMost(TIMEOUT).until(() -> federation.client().find(namespace).isEmpty());
+            await().atMost(TIMEOUT)
+                    .until(() -> dr(federation, 0, "retained").out().lines().count() == 5);
+            assertThat(dr(federation, 1, "purge", "nothing", "--yes").err())
+                    .contains("no snapshots of shop/nothing");
+            assertThat(dr(federation, 0, "purge", "db", "--yes").out())
+                    .containsSubsequence("deleted for good", "shop/db", "purged");
+            assertThat(dr(federation, 0, "retained").out())
+                    .contains("shop/cart")
+                    .doesNotContain("shop/db");
         }
     }
 

@@ -143,6 +143,7 @@ class OutageAlertsIT {
                         "PortolanMemberNotReady",
                         "PortolanRpoExceeded",
                         "PortolanApplicationUnprotected",
+                        "PortolanApplicationDegraded",
                         "PortolanReplicasUnplaced",
                         "PortolanWorkloadsUnhealthy",
                         "PortolanPropagationStuck",

@@ -1,12 +1,12 @@
 package dev.portolan.members.inventory;
 
 import dev.portolan.members.InventoryOptions;
-import dev.portolan.members.SystemObjects;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.SystemObjects;
 import dev.portolan.model.resource.Write;
 
 import java.time.Instant;

@@ -1,6 +1,5 @@
 package dev.portolan.members.report;
 
-import dev.portolan.members.SystemObjects;
 import dev.portolan.members.observe.MemberView;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
@@ -8,6 +7,7 @@ import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.SystemObjects;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.service.MemberService;
 

@@ -1,6 +1,5 @@
 package dev.portolan.members.report;
 
-import dev.portolan.members.SystemObjects;
 import dev.portolan.members.imports.ExportConditions;
 import dev.portolan.members.imports.ImportSpec;
 import dev.portolan.members.imports.MergedExport;
@@ -11,6 +10,7 @@ import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.SystemObjects;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.workload.ServiceRef;
 

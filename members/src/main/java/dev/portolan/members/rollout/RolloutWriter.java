@@ -2,7 +2,6 @@ package dev.portolan.members.rollout;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.members.SystemObjects;
 import dev.portolan.members.staging.StagedWorkload;
 import dev.portolan.members.staging.VersionSnapshots;
 import dev.portolan.model.resource.Document;
@@ -14,6 +13,7 @@ import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.SystemObjects;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
 import dev.portolan.model.rollout.Rollout;

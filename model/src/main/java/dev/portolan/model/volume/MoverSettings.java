@@ -7,14 +7,16 @@ import java.util.Optional;
  *
  * @param bytesPerSecond the limit for the transfers to each replica; zero for none
  * @param csiAddons present if the storage mirrors the volumes
+ * @param skipOwners whether a restore leaves the owners of files to the storage
  */
 public record MoverSettings(
         Retention retention,
         long bytesPerSecond,
         SnapshotMethod snapshotMethod,
-        Optional<CsiAddons> csiAddons) {
+        Optional<CsiAddons> csiAddons,
+        boolean skipOwners) {
     public static final MoverSettings DEFAULT =
-            new MoverSettings(Retention.DEFAULT, 0, SnapshotMethod.Auto, Optional.empty());
+            new MoverSettings(Retention.DEFAULT, 0, SnapshotMethod.Auto, Optional.empty(), false);
 
     public MoverSettings {
         retention = retention == null ? Retention.DEFAULT : retention;

@@ -92,8 +92,9 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
      * @param primary the member that has write access, if any
      * @param epoch the fencing epoch, which increases with each change of primary
      * @param replicas the state of each copy
-     * @param phase {@code Protecting}, {@code Protected}, {@code FailingOver}, {@code FailingBack},
-     *     {@code Relocating}, {@code Restoring}, {@code Fenced} or {@code FencingUnverified}
+     * @param phase {@code Protecting}, {@code Protected}, {@code Degraded}, {@code VolumeLost},
+     *     {@code FailingOver}, {@code FailingBack}, {@code Relocating}, {@code Restoring}, {@code
+     *     Fenced} or {@code FencingUnverified}
      * @param target the member that becomes primary as soon as the workload's pod runs there
      * @param recovery the move of the primary that is in progress
      * @param lastRecovery the latest completed move
@@ -101,7 +102,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
      *     because a RecoveryOperation moved the primary away
      * @param lastDrill the outcome of the latest drill
      * @param divergences the unreplicated writes that former primaries have kept
-     * @param restorePoints the generations that the primary retains, by volume group and newest
+     * @param restorePoints the generations that the members retain, by volume group and newest
      *     first
      */
     public record Status(

@@ -100,8 +100,8 @@ public record Recovery(
                 epoch,
                 generation,
                 lostAfter.filter(pointTime::isAfter).or(() -> Optional.of(pointTime)),
-                lostUntil,
-                maxLossSeconds,
+                Optional.empty(),
+                Optional.empty(),
                 startTime,
                 durationSeconds);
     }

@@ -28,6 +28,8 @@ public record ReplicationPolicy(String name, Spec spec) {
      * @param bandwidthLimit the bytes per second that each group may send to each copy, such as
      *     {@code 50Mi}
      * @param csiAddons selects the engine for storage that mirrors its own volumes
+     * @param skipOwners whether a restore leaves the owners of files to the storage, for volumes
+     *     that refuse {@code chown}
      */
     public record Spec(
             String rpo,
@@ -39,7 +41,8 @@ public record ReplicationPolicy(String name, Spec spec) {
             Retention retention,
             Optional<String> bandwidthLimit,
             SnapshotMethod snapshotMethod,
-            Optional<CsiAddons> csiAddons) {
+            Optional<CsiAddons> csiAddons,
+            boolean skipOwners) {
         public Spec {
             rpo = rpo == null ? "5m" : rpo;
             DurationParser.parse(rpo);
@@ -80,7 +83,8 @@ public record ReplicationPolicy(String name, Spec spec) {
                     retention,
                     bandwidthLimit,
                     snapshotMethod,
-                    newCsiAddons);
+                    newCsiAddons,
+                    skipOwners);
         }
 
         public MoverSettings moverSettings() {
@@ -88,7 +92,8 @@ public record ReplicationPolicy(String name, Spec spec) {
                     retention,
                     bandwidthLimit.map(limit -> Bytes.parse(limit).value()).orElse(0L),
                     snapshotMethod,
-                    csiAddons);
+                    csiAddons,
+                    skipOwners);
         }
 
         /** Returns a storage class, or its replacement if the member lacks it. */

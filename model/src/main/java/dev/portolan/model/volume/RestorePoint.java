@@ -1,5 +1,6 @@
 package dev.portolan.model.volume;
 
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Json;
 
 import java.time.Instant;
@@ -12,10 +13,36 @@ import java.util.TreeMap;
  * A retained generation, to which a Restore can roll a volume group back.
  *
  * @param time the time at which the snapshot was taken, on the clock of the primary at that time
+ * @param source the holder of the generation, unless that is the group's primary
  */
-public record RestorePoint(Generation generation, Instant time) {
+public record RestorePoint(Generation generation, Instant time, Optional<Source> source) {
     /** The most points that one status lists. */
     public static final int MAX_LISTED = 256;
+
+    public RestorePoint {
+        source = source == null ? Optional.empty() : source;
+    }
+
+    /** Creates a point that the primary holds. */
+    public RestorePoint(Generation generation, Instant time) {
+        this(generation, time, Optional.empty());
+    }
+
+    /**
+     * A holder of generations that sends one to the primary for a Restore.
+     *
+     * @param group the group whose snapshots it holds, as {@link GroupName#toString()} formats it
+     * @param copy the name of a {@link RetainedCopy}; empty for the member's replica of that group
+     */
+    public record Source(ClusterName member, String group, String copy) {
+        public Source {
+            copy = copy == null ? "" : copy;
+        }
+    }
+
+    public RestorePoint heldBy(Source holder) {
+        return new RestorePoint(generation, time, Optional.of(holder));
+    }
 
     /**
      * A member's report on its retained generations.
@@ -23,12 +50,16 @@ public record RestorePoint(Generation generation, Instant time) {
      * @param points the generations, newest first, as {@link #thin} selects them
      * @param prepared the generation of {@link Rollback.Stage#Prepare}, once it is pinned and
      *     verified
+     * @param beforeLosses the points that are kept because a later snapshot lacks most of their
+     *     data, newest first
      */
-    public record Report(List<RestorePoint> points, Generation prepared) {
-        public static final Report NONE = new Report(List.of(), Generation.NONE);
+    public record Report(
+            List<RestorePoint> points, Generation prepared, List<RestorePoint> beforeLosses) {
+        public static final Report NONE = new Report(List.of(), Generation.NONE, List.of());
 
         public Report {
             points = Json.listOrEmpty(points);
+            beforeLosses = Json.listOrEmpty(beforeLosses);
             prepared = prepared == null ? Generation.NONE : prepared;
         }
 
@@ -44,16 +75,29 @@ public record RestorePoint(Generation generation, Instant time) {
      * @param generation chooses the point with this number
      * @param notBefore the time of the oldest acceptable point. It keeps a restore from losing more
      *     than its plan showed, if retention has deleted the planned point.
+     * @param retainedFrom chooses among the {@link RetainedCopy retained copies} of this former
+     *     application of the same namespace
      */
     public record Choice(
-            Optional<Instant> asOf, Optional<Generation> generation, Optional<Instant> notBefore) {
+            Optional<Instant> asOf,
+            Optional<Generation> generation,
+            Optional<Instant> notBefore,
+            Optional<String> retainedFrom) {
         public Choice {
+            retainedFrom = retainedFrom == null ? Optional.empty() : retainedFrom;
             asOf = asOf == null ? Optional.empty() : asOf;
             generation = generation == null ? Optional.empty() : generation;
             notBefore = notBefore == null ? Optional.empty() : notBefore;
             if (asOf.isPresent() == generation.isPresent()) {
                 throw new IllegalArgumentException("a restore needs either asOf or generation");
             }
+        }
+
+        public Choice(
+                Optional<Instant> asOf,
+                Optional<Generation> generation,
+                Optional<Instant> notBefore) {
+            this(asOf, generation, notBefore, Optional.empty());
         }
 
         /**

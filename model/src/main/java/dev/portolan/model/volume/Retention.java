@@ -1,25 +1,46 @@
 package dev.portolan.model.volume;
 
+import dev.portolan.model.quantity.DurationParser;
+
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.BitSet;
 import java.util.List;
 
 /**
- * The generations that each member keeps. One is kept if any of the rules selects it.
+ * The generations that each member keeps. One is kept if any of the rules selects it. A rule that
+ * has not found enough hours or days yet also keeps the oldest generation.
  *
  * @param latest the number of newest generations; zero means the default of two
  * @param hourly the number of hours, among those that have generations, whose last one is kept
  * @param daily the same for days in UTC
+ * @param gracePeriod the time for which generations are kept after most of the data has vanished,
+ *     and after the protection has ended, such as {@code 168h}
  */
-public record Retention(int latest, int hourly, int daily) {
-    public static final Retention DEFAULT = new Retention(0, 0, 0);
+public record Retention(int latest, int hourly, int daily, String gracePeriod) {
+    private static final String DEFAULT_GRACE_PERIOD = "168h";
+
+    /**
+     * Reaches back at least a day: the third day's last generation is between 24 and 48 hours old.
+     */
+    public static final Retention DEFAULT = new Retention(2, 3, 3);
 
     public Retention {
         latest = latest == 0 ? 2 : latest;
         if (latest < 0 || hourly < 0 || daily < 0) {
             throw new IllegalArgumentException("retention counts must not be negative");
         }
+        gracePeriod = gracePeriod == null ? DEFAULT_GRACE_PERIOD : gracePeriod;
+        DurationParser.parse(gracePeriod);
+    }
+
+    public Retention(int latest, int hourly, int daily) {
+        this(latest, hourly, daily, DEFAULT_GRACE_PERIOD);
+    }
+
+    public Duration graceDuration() {
+        return DurationParser.parse(gracePeriod);
     }
 
     /** Returns the positions to keep, given the generations' snapshot times, newest first. */
@@ -37,7 +58,7 @@ public record Retention(int latest, int hourly, int daily) {
         int remaining = count;
         for (int i = 0; i < times.size() && remaining > 0; i++) {
             Instant period = times.get(i).truncatedTo(unit);
-            if (!period.equals(previous)) {
+            if (!period.equals(previous) || i == times.size() - 1) {
                 kept.set(i);
                 remaining--;
             }

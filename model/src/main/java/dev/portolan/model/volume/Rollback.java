@@ -1,7 +1,17 @@
 package dev.portolan.model.volume;
 
-/** A member's part in rolling a volume group back to an older generation. */
-public record Rollback(Stage stage, Generation generation) {
+import java.util.Optional;
+
+/**
+ * A member's part in rolling a volume group back to an older generation.
+ *
+ * @param source the holder from which the primary receives the generation, if it lacks it
+ */
+public record Rollback(Stage stage, Generation generation, Optional<RestorePoint.Source> source) {
+    public Rollback {
+        source = source == null ? Optional.empty() : source;
+    }
+
     /** The steps. In each, retention spares the newest generation at or below the number. */
     public enum Stage {
         /** The primary verifies the generation, and keeps the claims mounted on its node. */
@@ -9,6 +19,8 @@ public record Rollback(Stage stage, Generation generation) {
         /** The primary saves its volumes as a divergence, and replaces them with the generation. */
         Apply,
         /** A secondary keeps the generation that a failover would start from. */
-        Keep
+        Keep,
+        /** A secondary sends the generation to the primary. */
+        Send
     }
 }

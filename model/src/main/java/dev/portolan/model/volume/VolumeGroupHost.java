@@ -1,5 +1,10 @@
 package dev.portolan.model.volume;
 
+import dev.portolan.model.resource.Json;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -12,6 +17,7 @@ import java.util.Optional;
  * @param unguarded the reason why the fence does not cover some pod that uses the claims; otherwise
  *     empty
  * @param writer the epoch in which this member last wrote the volumes
+ * @param volumes the UID of the PersistentVolume that holds those writes, by claim
  * @param usedGenerations the highest number that an earlier host may have given to a snapshot
  * @param snapshots the way in which a primary on a real node takes snapshots
  */
@@ -21,6 +27,7 @@ public record VolumeGroupHost(
         boolean awaitingPod,
         String unguarded,
         Epoch writer,
+        Map<String, String> volumes,
         Generation usedGenerations,
         Optional<HostRequest> request,
         Optional<SnapshotReport> snapshots) {
@@ -31,6 +38,7 @@ public record VolumeGroupHost(
         address = address == null ? "" : address;
         unguarded = unguarded == null ? "" : unguarded;
         writer = writer == null ? Epoch.NONE : writer;
+        volumes = Json.mapOrEmpty(volumes);
         usedGenerations = usedGenerations == null ? Generation.NONE : usedGenerations;
         request = request == null ? Optional.empty() : request;
         snapshots = snapshots == null ? Optional.empty() : snapshots;
@@ -45,6 +53,7 @@ public record VolumeGroupHost(
                 awaitingPod,
                 unguarded,
                 writer,
+                Map.of(),
                 Generation.NONE,
                 Optional.empty(),
                 Optional.empty());
@@ -60,6 +69,7 @@ public record VolumeGroupHost(
                         ? stored.request().map(HostRequest::unguarded).orElse("")
                         : unguarded,
                 writer,
+                volumes,
                 stored.usedGenerations(),
                 stored.request(),
                 snapshots);
@@ -72,6 +82,7 @@ public record VolumeGroupHost(
                 awaitingPod,
                 unguarded,
                 writer,
+                volumes,
                 usedGenerations,
                 newRequest,
                 snapshots);
@@ -84,8 +95,36 @@ public record VolumeGroupHost(
                 awaitingPod,
                 unguarded,
                 writer,
+                volumes,
                 usedGenerations,
                 request,
                 newSnapshots);
+    }
+
+    public VolumeGroupHost withVolumes(Map<String, String> newVolumes) {
+        return new VolumeGroupHost(
+                node,
+                address,
+                awaitingPod,
+                unguarded,
+                writer,
+                newVolumes,
+                usedGenerations,
+                request,
+                snapshots);
+    }
+
+    /** Returns this report with {@link #usedGenerations} raised to at least a number. */
+    public VolumeGroupHost withUsed(Generation number) {
+        return new VolumeGroupHost(
+                node,
+                address,
+                awaitingPod,
+                unguarded,
+                writer,
+                volumes,
+                Collections.max(List.of(usedGenerations, number)),
+                request,
+                snapshots);
     }
 }

@@ -1,10 +1,13 @@
 package dev.portolan.model.volume;
 
+import dev.portolan.model.cluster.Gateway;
+import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.volume.VolumeGroup.LeaseStatus;
 import dev.portolan.model.volume.VolumeGroup.StepDown;
 import dev.portolan.model.volume.VolumeGroup.TargetProgress;
 
+import java.net.URI;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +48,8 @@ public record VolumeGroupStatus(
         LeaseStatus lease,
         VolumeGroupHost host,
         List<Divergence> divergences,
-        RestorePoint.Report retained) {
+        RestorePoint.Report retained,
+        Optional<Obstacle> obstacle) {
     public static final VolumeGroupStatus EMPTY =
             new VolumeGroupStatus(
                     Epoch.NONE,
@@ -64,7 +68,8 @@ public record VolumeGroupStatus(
                     LeaseStatus.NONE,
                     VolumeGroupHost.NONE,
                     List.of(),
-                    RestorePoint.Report.NONE);
+                    RestorePoint.Report.NONE,
+                    Optional.empty());
 
     public VolumeGroupStatus {
         epochSeen = epochSeen == null ? Epoch.NONE : epochSeen;
@@ -76,10 +81,28 @@ public record VolumeGroupStatus(
         divergences = Json.listOrEmpty(divergences);
         retained = retained == null ? RestorePoint.Report.NONE : retained;
         message = message == null ? "" : message;
+        obstacle = obstacle == null ? Optional.empty() : obstacle;
         generationEpoch = generationEpoch == null ? Epoch.NONE : generationEpoch;
         stepDown = stepDown == null ? Optional.empty() : stepDown;
         lease = lease == null ? LeaseStatus.NONE : lease;
         host = host == null ? VolumeGroupHost.NONE : host;
+    }
+
+    /**
+     * Returns the address of a member's volume agent: the one that it reports, or else the member's
+     * gateway, or else its API server's host.
+     */
+    public String agentAddress(MemberCluster member) {
+        if (!host.address().isEmpty()) {
+            return host.address();
+        }
+        return member.spec()
+                .gateway()
+                .map(Gateway::address)
+                .orElseGet(() -> {
+                    String server = URI.create(member.spec().endpoint()).getHost();
+                    return server == null ? member.spec().endpoint() : server;
+                });
     }
 
     public VolumeGroupStatus withFencing(
@@ -127,6 +150,14 @@ public record VolumeGroupStatus(
         return with(copy -> copy.host = newHost);
     }
 
+    public VolumeGroupStatus withRetained(RestorePoint.Report newRetained) {
+        return with(copy -> copy.retained = newRetained);
+    }
+
+    public VolumeGroupStatus withObstacle(Optional<Obstacle> newObstacle) {
+        return with(copy -> copy.obstacle = newObstacle);
+    }
+
     private VolumeGroupStatus with(Consumer<Copy> change) {
         var copy = new Copy(this);
         change.accept(copy);
@@ -147,7 +178,8 @@ public record VolumeGroupStatus(
                 copy.lease,
                 copy.host,
                 divergences,
-                retained);
+                copy.retained,
+                copy.obstacle);
     }
 
     /** The fields that a copy can change. */
@@ -165,6 +197,8 @@ public record VolumeGroupStatus(
         private int witnessPort;
         private LeaseStatus lease;
         private VolumeGroupHost host;
+        private RestorePoint.Report retained;
+        private Optional<Obstacle> obstacle;
 
         Copy(VolumeGroupStatus status) {
             epochSeen = status.epochSeen;
@@ -180,6 +214,8 @@ public record VolumeGroupStatus(
             witnessPort = status.witnessPort;
             lease = status.lease;
             host = status.host;
+            retained = status.retained;
+            obstacle = status.obstacle;
         }
     }
 }

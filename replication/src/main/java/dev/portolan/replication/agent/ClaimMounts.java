@@ -6,6 +6,7 @@ import dev.portolan.replication.ReplicationException;
 
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -18,20 +19,33 @@ public interface ClaimMounts {
     Optional<Path> directory(Namespace namespace, String claim);
 
     /**
+     * Returns the UID of the PersistentVolume in the claim's directory. Empty if the claim is not
+     * mounted on this node, and in a simulated member, whose volumes have no identity.
+     */
+    default Optional<String> volumeUid(Namespace namespace, String claim) {
+        return Optional.empty();
+    }
+
+    /**
      * Returns the directories of a group's claims, by claim name.
      *
      * @throws ReplicationException if a claim is not mounted
      */
     default Map<String, Path> forGroup(VolumeGroup group) {
+        return forClaims(group.namespace(), group.spec().claims());
+    }
+
+    /** Like {@link #forGroup}, for some claims. */
+    default Map<String, Path> forClaims(Namespace namespace, List<String> claims) {
         Map<String, Path> directories = new HashMap<>();
-        for (String claim : group.spec().claims()) {
+        for (String claim : claims) {
             directories.put(
                     claim,
-                    directory(group.namespace(), claim)
+                    directory(namespace, claim)
                             .orElseThrow(() ->
                                     new ReplicationException(
                                             "claim "
-                                                    + group.namespace()
+                                                    + namespace
                                                     + "/"
                                                     + claim
                                                     + " is not mounted by any pod")));

@@ -2,6 +2,7 @@ package dev.portolan.replication.agent;
 
 import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.Obstacle;
 import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.Rollback;
 import dev.portolan.model.volume.VolumeGroup;
@@ -103,6 +104,12 @@ final class CsiAddonsEngine implements ReplicationEngine {
     public boolean hasUsableCopy() {
         return parts.generations().isVerified()
                 && usableIn.equals(Optional.of(parts.ledger().get().epochSeen()));
+    }
+
+    @Override
+    public Optional<Obstacle> obstacle(Epoch epoch) {
+        // Only a writer's claims count: on a standby, this engine deletes claims itself.
+        return parts.volumes().obstacle().filter(_ -> parts.ledger().get().isWriter());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.portolan.replication.agent;
 
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.Epoch;
@@ -12,6 +13,7 @@ import dev.portolan.replication.ReplicationException;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -28,6 +30,7 @@ import java.util.stream.Stream;
  * @param role the role in that epoch; empty, which denies writes, until its spec arrives
  * @param writer the epoch in which this member last wrote the volumes, or {@link Epoch#NONE} if
  *     their content is obsolete
+ * @param volumes the identity of the volume that holds those writes, by claim
  * @param stepDown the most recent completed step-down
  * @param terms the lease terms of a primary, with which it renews after a restart even if its API
  *     server is down
@@ -39,12 +42,14 @@ public record EpochLedger(
         Epoch epochSeen,
         Optional<Role> role,
         Epoch writer,
+        Map<String, String> volumes,
         Optional<VolumeGroup.StepDown> stepDown,
         Optional<LeaseTerms> terms) {
     public EpochLedger {
         claims = Json.listOrEmpty(claims);
         role = role == null ? Optional.empty() : role;
         writer = writer == null ? Epoch.NONE : writer;
+        volumes = Json.mapOrEmpty(volumes);
         stepDown = stepDown == null ? Optional.empty() : stepDown;
         terms = terms == null ? Optional.empty() : terms;
     }
@@ -57,6 +62,7 @@ public record EpochLedger(
                 Epoch.NONE,
                 Optional.empty(),
                 Epoch.NONE,
+                Map.of(),
                 Optional.empty(),
                 Optional.empty());
     }
@@ -87,6 +93,7 @@ public record EpochLedger(
                         status.epochSeen(),
                         role,
                         status.host().writer(),
+                        status.host().volumes(),
                         status.stepDown(),
                         Optional.empty())
                 .applySpec(spec);
@@ -120,6 +127,7 @@ public record EpochLedger(
                 spec.epoch(),
                 Optional.of(nextRole),
                 writer,
+                volumes,
                 stepDown,
                 nextTerms);
     }
@@ -138,6 +146,7 @@ public record EpochLedger(
                         epoch,
                         Optional.empty(),
                         writer,
+                        volumes,
                         stepDown,
                         Optional.empty());
     }
@@ -145,13 +154,13 @@ public record EpochLedger(
     /** Marks the local volumes as the authoritative content of the current epoch. */
     EpochLedger markAsWriter() {
         return new EpochLedger(
-                group, namespace, claims, epochSeen, role, epochSeen, stepDown, terms);
+                group, namespace, claims, epochSeen, role, epochSeen, volumes, stepDown, terms);
     }
 
     /** Marks the content of the local volumes as obsolete. */
     EpochLedger clearWriter() {
         return new EpochLedger(
-                group, namespace, claims, epochSeen, role, Epoch.NONE, stepDown, terms);
+                group, namespace, claims, epochSeen, role, Epoch.NONE, Map.of(), stepDown, terms);
     }
 
     EpochLedger withStepDown(Generation finalGeneration) {
@@ -162,8 +171,28 @@ public record EpochLedger(
                 epochSeen,
                 role,
                 writer,
+                volumes,
                 Optional.of(new VolumeGroup.StepDown(epochSeen, finalGeneration)),
                 terms);
+    }
+
+    EpochLedger withVolumes(Map<String, String> identities) {
+        return new EpochLedger(
+                group, namespace, claims, epochSeen, role, writer, identities, stepDown, terms);
+    }
+
+    /**
+     * Confirms the step-down of a new primary that has not written. It takes no snapshot: its final
+     * generation is the one from which it would have started.
+     */
+    EpochLedger withStepDownIfUnwritten(VolumeGroup.Spec spec, ClusterName self) {
+        boolean asked =
+                spec.epoch().equals(epochSeen)
+                        && spec.primary().equals(Optional.of(self))
+                        && role.equals(Optional.of(Role.Secondary));
+        return (asked && writer.equals(Epoch.NONE))
+                ? spec.promote().map(this::withStepDown).orElse(this)
+                : this;
     }
 
     boolean hasSteppedDown() {

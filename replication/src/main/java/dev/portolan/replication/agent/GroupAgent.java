@@ -4,6 +4,8 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.MoverSettings;
+import dev.portolan.model.volume.Obstacle;
 import dev.portolan.model.volume.Rollback;
 import dev.portolan.model.volume.SnapshotConsistency;
 import dev.portolan.model.volume.VolumeGroup;
@@ -19,6 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -33,11 +36,18 @@ import java.util.concurrent.locks.ReentrantLock;
 final class GroupAgent {
     private static final Logger LOG = LoggerFactory.getLogger(GroupAgent.class);
 
+    /** The time after a generation of the previous host for which retention waits for the next. */
+    private static final Duration HISTORY_PAUSE = Duration.ofMinutes(1);
+
     private final ClusterName self;
+    private final AgentClock clock;
+    private final Path directory;
+    private final ImportedGeneration imported;
     private final GroupName group;
     private final GroupWriteGate gate;
     private final DurableLedger ledger;
     private final LocalGenerations generations;
+    private final GroupVolumes volumes;
     private final GroupPods pods;
     private final ReplicationEngine nativeEngine;
     private final ReplicationEngine csiAddonsEngine;
@@ -49,6 +59,10 @@ final class GroupAgent {
     private volatile Optional<VolumeGroup> desired = Optional.empty();
     private volatile Epoch lastRejectedEpoch = Epoch.NONE;
     private volatile String message = "";
+    private volatile long pruneAfterNanos;
+
+    /** Guarded by the lock. */
+    private String storedGracePeriod = "";
 
     /** Written under the lock. */
     private volatile boolean closed;
@@ -62,6 +76,10 @@ final class GroupAgent {
         AgentPorts ports = environment.ports();
         VolumeAgentOptions options = environment.options();
         group = GroupName.parse(initialLedger.group());
+        clock = ports.clock();
+        pruneAfterNanos = clock.nanos().getAsLong();
+        this.directory = directory;
+        imported = new ImportedGeneration(directory, environment.budget());
         generations = new LocalGenerations(store);
         gate = new GroupWriteGate(WriteFence.closed(initialLedger), ports.clock(), options);
         ledger =
@@ -72,13 +90,16 @@ final class GroupAgent {
                         gate,
                         environment.gate(),
                         ports.node().pods());
-        pods = new GroupPods(ports, gate);
-        var snapshotter = new GroupSnapshotter(ports, gate, pods, generations);
+        volumes = new GroupVolumes(ports, ledger);
+        pods = new GroupPods(ports, gate, volumes);
+        var snapshotter = new GroupSnapshotter(ports, gate, volumes, pods, generations);
         storageSnapshotter =
                 new StorageSnapshotter(
                         environment, pods, snapshotter, store, lock, this::isServingIn);
         replicator = new GenerationReplicator(self, generations.store(), ports.network(), options);
-        var parts = new GroupParts(directory, gate, ledger, pods, generations, replicator);
+        var parts =
+                new GroupParts(
+                        directory, gate, ledger, volumes, pods, generations, imported, replicator);
         nativeEngine = new NativeEngine(environment, parts, snapshotter, storageSnapshotter);
         csiAddonsEngine = new CsiAddonsEngine(environment, parts);
         leaseRenewer = new VolumeLeaseRenewer(self, group, ports, gate, options);
@@ -90,6 +111,10 @@ final class GroupAgent {
 
     EpochLedger ledger() {
         return ledger.get();
+    }
+
+    GroupVolumes volumes() {
+        return volumes;
     }
 
     GroupPods pods() {
@@ -120,9 +145,12 @@ final class GroupAgent {
                     .spare(
                             newest.spec()
                                     .rollback()
+                                    .filter(rollback -> rollback.source().isEmpty())
                                     .map(Rollback::generation)
                                     .orElse(Generation.NONE));
             generations.store().retain(newest.spec().mover().retention());
+            generations.store().suspendPruning(clock.nanos().getAsLong() - pruneAfterNanos < 0);
+            generations.store().skipOwners(newest.spec().mover().skipOwners());
             replicator.limitBandwidth(newest.spec().mover().bytesPerSecond());
             desired = Optional.of(newest);
             leaseRenewer.observe(newest.spec());
@@ -174,9 +202,23 @@ final class GroupAgent {
 
     /** Applies the spec, runs the next action, and returns the status message. */
     private String apply(VolumeGroup volumeGroup) {
-        ledger.update(ledger.get().applySpec(volumeGroup.spec()));
+        ledger.update(
+                ledger.get()
+                        .applySpec(volumeGroup.spec())
+                        .withStepDownIfUnwritten(volumeGroup.spec(), self));
         pods.followHooks(volumeGroup.spec());
+        storeGracePeriod(volumeGroup.spec().mover());
         return engineOf(volumeGroup).runNextAction(volumeGroup);
+    }
+
+    private void storeGracePeriod(MoverSettings mover) {
+        // The generations of mirrored storage only describe its volumes, so nobody could restore
+        // them.
+        String gracePeriod = mover.csiAddons().isPresent() ? "0s" : mover.retention().gracePeriod();
+        if (!gracePeriod.equals(storedGracePeriod)) {
+            RetainedStores.rememberGracePeriod(directory, gracePeriod);
+            storedGracePeriod = gracePeriod;
+        }
     }
 
     private ReplicationEngine engineOf(VolumeGroup volumeGroup) {
@@ -197,12 +239,37 @@ final class GroupAgent {
 
     /** Accepts or rejects a transfer that a peer offers. */
     ReceiverPolicy.Decision admit(TransferHello hello) {
-        return admission()
-                .rejectionReason(hello)
+        return rejectionReason(hello)
                 .<ReceiverPolicy.Decision>map(ReceiverPolicy.Refused::new)
                 .orElseGet(() ->
                         new ReceiverPolicy.Admitted(
                                 generations.store(), staged -> commit(hello, staged)));
+    }
+
+    /** Accepts the generation of a Restore that this group is preparing, or returns empty. */
+    Optional<ReceiverPolicy.Decision> admitForRestore(TransferHello hello) {
+        return imported.admit(
+                hello,
+                desired.filter(_ -> !closed).flatMap(volumeGroup -> volumeGroup.spec().rollback()));
+    }
+
+    private Optional<String> rejectionReason(TransferHello hello) {
+        if (!hello.sender().equals(self)) {
+            return admission().rejectionReason(hello);
+        }
+        Optional<String> rejection =
+                admission()
+                        .historyRejectionReason(
+                                hello,
+                                generations.store().all().stream()
+                                        .map(GenerationManifest::id)
+                                        .toList());
+        if (rejection.isEmpty()) {
+            // Retention can judge a generation only among its neighbours.
+            pruneAfterNanos = clock.nanos().getAsLong() + HISTORY_PAUSE.toNanos();
+            generations.store().suspendPruning(true);
+        }
+        return rejection;
     }
 
     private TransferAdmission admission() {
@@ -223,7 +290,7 @@ final class GroupAgent {
             Optional<String> rejection =
                     closed
                             ? Optional.of("this node no longer hosts " + group)
-                            : admission().rejectionReason(hello);
+                            : rejectionReason(hello);
             if (rejection.isEmpty()) {
                 generations.commit(staged);
             }
@@ -233,14 +300,19 @@ final class GroupAgent {
         }
     }
 
+    /** Returns true if this member is the writer, and has no valid lease. */
+    boolean lacksLease() {
+        return ledger.get().isWriter() && !gate.remainingLease().isPositive();
+    }
+
     /**
      * Waits for the action in progress. The ledger and the generations do not change afterwards.
      */
     void close() {
-        leaseRenewer.close();
         lock.lock();
         try {
             closed = true;
+            imported.close();
         } finally {
             lock.unlock();
         }
@@ -251,16 +323,21 @@ final class GroupAgent {
         Optional<GenerationManifest> newest = generations.newest();
         Optional<String> denial = current.isWriter() ? gate.denialReason() : Optional.empty();
         ReplicationEngine engine = desired.map(this::engineOf).orElse(nativeEngine);
+        Optional<Obstacle> obstacle = engine.obstacle(current.epochSeen());
+        boolean writable =
+                current.isWriter()
+                        && denial.isEmpty()
+                        && obstacle.filter(Obstacle::meansVolumeLost).isEmpty();
         return new VolumeGroupStatus(
                 current.epochSeen(),
-                current.isWriter() && denial.isEmpty(),
+                writable,
                 newest.map(manifest -> manifest.id().number()).orElse(Generation.NONE),
                 newest.map(GenerationManifest::snapshotTime),
                 newest.isPresent() && engine.hasUsableCopy(),
                 newest.filter(GenerationManifest::applicationConsistent).isPresent()
                         ? SnapshotConsistency.Application
                         : SnapshotConsistency.Crash,
-                pods.claimBytes(),
+                volumes.claimBytes(),
                 replicator.acknowledged(),
                 receiverPort,
                 message.isEmpty() ? denial.orElseGet(pods::hookProblem) : message,
@@ -273,6 +350,7 @@ final class GroupAgent {
                                 desired.filter(_ -> current.isWriter())
                                         .flatMap(storageSnapshotter::report)),
                 engine.divergences(),
-                engine.retained(desired.flatMap(volumeGroup -> volumeGroup.spec().rollback())));
+                engine.retained(desired.flatMap(volumeGroup -> volumeGroup.spec().rollback())),
+                obstacle);
     }
 }

@@ -1,6 +1,7 @@
 package dev.portolan.replication.agent;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.replication.pages.PageBudget;
 
 /**
  * The collaborators and settings that all volume groups of one agent share.
@@ -13,6 +14,7 @@ record GroupEnvironment(
         AgentPorts ports,
         MemberWriteGate gate,
         VolumeAgentOptions options,
+        PageBudget budget,
         int receiverPort,
         int witnessPort) {
     String node() {

@@ -11,6 +11,8 @@ record GroupParts(
         Path directory,
         GroupWriteGate gate,
         DurableLedger ledger,
+        GroupVolumes volumes,
         GroupPods pods,
         LocalGenerations generations,
+        ImportedGeneration imported,
         GenerationReplicator replicator) {}

@@ -6,15 +6,14 @@ import dev.portolan.model.volume.VolumeGroupHost;
 import dev.portolan.replication.generation.WritePause;
 
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 
 /**
  * Makes the pods of one volume group obey its write gate: they run while it permits writes, and are
  * stopped before the member gives up its role. {@link #armWatchdog} and {@link #admitWaiting} have
- * a thread each, so that a slow API server or snapshot never delays the watchdog. So has {@link
- * #measureClaims}. The other methods that act need the lock of the {@link GroupAgent}.
+ * a thread each, so that a slow API server or snapshot never delays the watchdog. The other methods
+ * that act need the lock of the {@link GroupAgent}.
  */
 final class GroupPods {
     private static final Duration HOOK_RETRY_INTERVAL = Duration.ofSeconds(5);
@@ -22,16 +21,17 @@ final class GroupPods {
     private final AgentPorts ports;
     private final PodFence fence;
     private final GroupWriteGate gate;
+    private final GroupVolumes volumes;
     private final HookRunner hooks;
     private long nextHookRetryNanos;
     private volatile boolean draining;
     private boolean holdingMounts;
-    private volatile Map<String, Long> claimBytes = Map.of();
 
     /** The epoch whose promotion needed the workload's pod. */
     private volatile Optional<Epoch> awaitedIn = Optional.empty();
 
-    GroupPods(AgentPorts ports, GroupWriteGate gate) {
+    GroupPods(AgentPorts ports, GroupWriteGate gate, GroupVolumes volumes) {
+        this.volumes = volumes;
         this.ports = ports;
         this.gate = gate;
         fence = ports.node().pods();
@@ -52,7 +52,10 @@ final class GroupPods {
      */
     void admitWaiting() {
         GroupClaims claims = claims();
-        if (draining || !gate.remainingLease().isPositive() || !fence.inspect(claims).waiting()) {
+        if (draining
+                || !gate.remainingLease().isPositive()
+                || !fence.inspect(claims).waiting()
+                || !volumes.areOwn()) {
             return;
         }
         ports.member()
@@ -94,7 +97,7 @@ final class GroupPods {
     /** Returns the reason why a snapshot cannot be restored into the claims yet. */
     Optional<String> awaitForRestore() {
         PodFence.Pods pods = fence.inspect(claims());
-        boolean mounted = pods.present() && areMounted();
+        boolean mounted = pods.present() && areMounted(claims());
         if (!mounted) {
             awaitedIn = Optional.of(gate.fence().ledger().epochSeen());
         }
@@ -110,15 +113,20 @@ final class GroupPods {
      * Returns the reason why the claims cannot be read yet, and has them mounted if no pod does.
      */
     Optional<String> awaitForReading() {
-        if (areMounted()) {
+        return awaitForReading(claims().claims());
+    }
+
+    /** Like {@link #awaitForReading()}, for some of the claims. */
+    Optional<String> awaitForReading(List<String> names) {
+        var claims = new GroupClaims(claims().name(), names);
+        if (areMounted(claims)) {
             return Optional.empty();
         }
-        fence.keepMounted(claims(), true);
+        fence.keepMounted(claims, true);
         return Optional.of("waiting for a pod to mount the claims");
     }
 
-    private boolean areMounted() {
-        GroupClaims claims = claims();
+    private boolean areMounted(GroupClaims claims) {
         return claims.claims().stream()
                 .allMatch(claim ->
                         ports.directories()
@@ -139,24 +147,6 @@ final class GroupPods {
 
     String hookProblem() {
         return hooks.problem();
-    }
-
-    /** Reads the sizes of a writer's claims, which a user may have raised in the member. */
-    void measureClaims() {
-        GroupClaims claims = claims();
-        Map<String, Long> sizes = new HashMap<>();
-        if (gate.fence().ledger().isWriter()) {
-            for (String claim : claims.claims()) {
-                ports.member()
-                        .claimSize(claims.name().namespace(), claim)
-                        .ifPresent(size -> sizes.put(claim, size.value()));
-            }
-        }
-        claimBytes = Map.copyOf(sizes);
-    }
-
-    Map<String, Long> claimBytes() {
-        return claimBytes;
     }
 
     /** Ends what {@link #awaitForReading} started. */
@@ -205,13 +195,14 @@ final class GroupPods {
         boolean runsWithoutRole =
                 !ledger.isWriter() && pods.running() && pods.unguarded().isEmpty();
         return VolumeGroupHost.of(
-                ports.node().name(),
-                ports.node().address(),
-                awaitingPod,
-                runsWithoutRole
-                        ? "a pod that uses the claims runs without a lease"
-                        : pods.unguarded(),
-                ledger.writer());
+                        ports.node().name(),
+                        ports.node().address(),
+                        awaitingPod,
+                        runsWithoutRole
+                                ? "a pod that uses the claims runs without a lease"
+                                : pods.unguarded(),
+                        ledger.writer())
+                .withVolumes(ledger.volumes());
     }
 
     private GroupClaims claims() {

@@ -3,6 +3,7 @@ package dev.portolan.replication.agent;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.generation.GenerationId;
 import dev.portolan.replication.generation.GenerationManifest;
 import dev.portolan.replication.generation.StagedGeneration;
@@ -12,9 +13,9 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -26,12 +27,18 @@ final class GroupSnapshotter {
 
     private final AgentPorts ports;
     private final GroupWriteGate gate;
+    private final GroupVolumes volumes;
     private final GroupPods pods;
     private final LocalGenerations generations;
     private Optional<Instant> lastSnapshotTime = Optional.empty();
 
     GroupSnapshotter(
-            AgentPorts ports, GroupWriteGate gate, GroupPods pods, LocalGenerations generations) {
+            AgentPorts ports,
+            GroupWriteGate gate,
+            GroupVolumes volumes,
+            GroupPods pods,
+            LocalGenerations generations) {
+        this.volumes = volumes;
         this.pods = pods;
         this.ports = ports;
         this.gate = gate;
@@ -59,13 +66,22 @@ final class GroupSnapshotter {
 
     /** Takes a snapshot and returns its number. Writes are frozen only for the last step. */
     Generation takeSnapshot(VolumeGroup volumeGroup, Epoch epoch) {
-        Map<String, Path> directories = ports.directories().forGroup(volumeGroup);
+        GroupVolumes.Mounted mounted = volumes.requireOwn(volumeGroup);
         GenerationId id = nextId(volumeGroup, epoch);
         try (StagedGeneration staged =
-                generations.store().stageSnapshot(id, directories, pods::pause)) {
+                generations.store().stageSnapshot(id, mounted.directories(), pods::pause)) {
+            volumes.requireUnchanged(volumeGroup, mounted);
             commit(staged);
         }
         return id.number();
+    }
+
+    /**
+     * Returns the directories of the volumes, after the checks that precede every snapshot. Needs
+     * no lock.
+     */
+    Collection<Path> checkedDirectories(VolumeGroup volumeGroup) {
+        return volumes.requireOwn(volumeGroup).directories().values();
     }
 
     /** Stores a snapshot, whose time starts the next interval. */
@@ -82,8 +98,20 @@ final class GroupSnapshotter {
                 Collections.max(
                         List.of(
                                 volumeGroup.spec().promote().orElse(Generation.NONE),
-                                volumeGroup.status().host().usedGenerations()));
+                                volumeGroup.status().host().usedGenerations(),
+                                highestReported(volumeGroup)));
         return new GenerationId(epoch, nextGeneration(floor));
+    }
+
+    /**
+     * Returns the last number that this member reported in this epoch. If the disk has lost that
+     * generation, the status shows it as used only a moment later.
+     */
+    private static Generation highestReported(VolumeGroup volumeGroup) {
+        VolumeGroupStatus status = volumeGroup.status();
+        return status.generationEpoch().equals(volumeGroup.spec().epoch())
+                ? status.generation()
+                : Generation.NONE;
     }
 
     /**

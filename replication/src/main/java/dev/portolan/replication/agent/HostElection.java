@@ -84,6 +84,7 @@ final class HostElection {
                                 host.awaitingPod(),
                                 to.unguarded(),
                                 host.writer(),
+                                host.volumes(),
                                 used,
                                 Optional.empty(),
                                 Optional.empty()));

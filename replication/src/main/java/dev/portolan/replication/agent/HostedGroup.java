@@ -1,8 +1,10 @@
 package dev.portolan.replication.agent;
 
+import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.HostRequest;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroupHost;
 import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.generation.GenerationManifest;
 import dev.portolan.replication.generation.GenerationStore;
@@ -15,12 +17,16 @@ import java.util.Optional;
 /** Runs the loops of a volume group that this node hosts, and publishes its status. */
 final class HostedGroup implements AutoCloseable {
     private static final Duration POD_INTERVAL = Duration.ofMillis(200);
-    private static final int POLLS_PER_CLAIM_CHECK = 20;
+    private static final int POLLS_PER_CLAIM_CHECK = 10;
 
     private final GroupEnvironment environment;
     private final GenerationStore store;
     private final GroupAgent agent;
-    private final AgentLoops loops;
+
+    /** The loops that keep the pods alive. They change nothing in the group's directory. */
+    private final AgentLoops leaseLoops;
+
+    private final AgentLoops dataLoops;
     private final GenerationReplicator toNextHost;
 
     HostedGroup(
@@ -31,32 +37,50 @@ final class HostedGroup implements AutoCloseable {
         this.environment = environment;
         this.store = store;
         AgentPorts ports = environment.ports();
-        Duration pollInterval = environment.options().pollInterval();
+
         agent = new GroupAgent(environment, ledger, directory, store);
         toNextHost =
                 new GenerationReplicator(
                         environment.self(), store, ports.network(), environment.options());
-        loops =
-                new AgentLoops(
-                        "volume-agent-" + environment.self() + "-" + agent.group(),
-                        ports.pauseBarrier(),
-                        pollInterval);
-        loops.repeat("lease", agent.leaseRenewer()::followTerms);
-        loops.every("watchdog", POD_INTERVAL, agent.pods()::armWatchdog);
-        loops.every("admission", POD_INTERVAL, agent.pods()::admitWaiting);
-        loops.every(
+        leaseLoops = newLoops();
+        dataLoops = newLoops();
+        leaseLoops.repeat("lease", agent.leaseRenewer()::followTerms);
+        leaseLoops.every("watchdog", POD_INTERVAL, agent.pods()::armWatchdog);
+    }
+
+    private AgentLoops newLoops() {
+        return new AgentLoops(
+                "volume-agent-" + environment.self() + "-" + agent.group(),
+                environment.ports().pauseBarrier(),
+                environment.options().pollInterval());
+    }
+
+    /** Starts everything beyond the renewal of the lease, which runs from the start. */
+    void activate() {
+        Duration pollInterval = environment.options().pollInterval();
+        // The status carries the requests for the control cluster's vote.
+        leaseLoops.every("status", pollInterval, this::publishStatus);
+        dataLoops.every("admission", POD_INTERVAL, agent.pods()::admitWaiting);
+        dataLoops.every(
                 "claims",
                 pollInterval.multipliedBy(POLLS_PER_CLAIM_CHECK),
-                agent.pods()::measureClaims);
-        loops.every("reconcile", pollInterval, agent::reconcile);
-        loops.every("status", pollInterval, this::publishStatus);
-        ports.node()
+                agent.volumes()::observeClaims);
+        dataLoops.every("reconcile", pollInterval, agent::reconcile);
+        environment
+                .ports()
+                .node()
                 .snapshots()
                 .ifPresent(storage ->
-                        loops.every(
+                        dataLoops.every(
                                 "storage-snapshots",
                                 pollInterval,
                                 () -> runStorageSnapshots(storage)));
+    }
+
+    /** Stops everything but the renewal of the lease. The ledger does not change afterwards. */
+    void deactivate() {
+        dataLoops.close();
+        agent.close();
     }
 
     /**
@@ -69,6 +93,18 @@ final class HostedGroup implements AutoCloseable {
 
     GroupAgent agent() {
         return agent;
+    }
+
+    /**
+     * Returns true if a spec starts a new history, which would drop all generations of this
+     * replica.
+     */
+    boolean isReplicaOfEarlierApplication(VolumeGroup.Spec spec) {
+        return spec.promote().isEmpty()
+                && agent.ledger().writer().equals(Epoch.NONE)
+                && store.newest()
+                        .filter(newest -> newest.id().epoch().next().compareTo(spec.epoch()) < 0)
+                        .isPresent();
     }
 
     /** Writes the status if it differs from the stored one, as long as this node is the host. */
@@ -90,7 +126,13 @@ final class HostedGroup implements AutoCloseable {
     private VolumeGroupStatus statusFor(VolumeGroup stored) {
         VolumeGroupStatus own =
                 agent.status(environment.receiverPort()).withWitnessPort(environment.witnessPort());
-        return own.withHost(own.host().mergedWith(stored.status().host()));
+        VolumeGroupStatus before = stored.status();
+        VolumeGroupHost host = own.host().mergedWith(before.host());
+        boolean lostGenerations =
+                before.generationEpoch().equals(host.writer())
+                        && own.generation().compareTo(before.generation()) < 0;
+        // The replicas hold those numbers, and would refuse lower ones.
+        return own.withHost(lostGenerations ? host.withUsed(before.generation()) : host);
     }
 
     /**
@@ -137,7 +179,8 @@ final class HostedGroup implements AutoCloseable {
     /** Stops the loops. The ledger does not change afterwards. */
     @Override
     public void close() {
-        loops.close();
-        agent.close();
+        leaseLoops.close();
+        agent.leaseRenewer().close();
+        deactivate();
     }
 }

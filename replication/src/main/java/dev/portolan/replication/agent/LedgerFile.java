@@ -42,14 +42,6 @@ final class LedgerFile {
         }
     }
 
-    void delete() {
-        try {
-            Files.deleteIfExists(file);
-        } catch (IOException e) {
-            throw new ReplicationException("cannot delete " + file, e);
-        }
-    }
-
     /** Writes the ledger and returns once it is durable. */
     void write(EpochLedger ledger) {
         try {

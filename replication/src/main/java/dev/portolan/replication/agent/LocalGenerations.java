@@ -55,7 +55,7 @@ final class LocalGenerations {
         }
         checkDone = true;
         while (!verified && store.newest().isPresent()) {
-            verified = isIntact(store.newest().orElseThrow());
+            verified = isIntact(store, store.newest().orElseThrow());
         }
     }
 
@@ -64,7 +64,7 @@ final class LocalGenerations {
      *
      * @throws ReplicationException if it cannot be read, which says nothing about its content
      */
-    boolean isIntact(GenerationManifest manifest) {
+    static boolean isIntact(GenerationStore store, GenerationManifest manifest) {
         try {
             store.verify(manifest);
             return true;

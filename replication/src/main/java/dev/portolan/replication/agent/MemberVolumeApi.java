@@ -3,6 +3,7 @@ package dev.portolan.replication.agent;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.RetainedCopy;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.csiaddons.StorageApi;
@@ -44,14 +45,30 @@ public interface MemberVolumeApi {
      */
     Optional<Instant> nodeDownSince(String node);
 
-    /** Returns the size that a PersistentVolumeClaim requests, or empty if it does not exist. */
-    Optional<Bytes> claimSize(Namespace namespace, String claim);
+    /**
+     * The state of a PersistentVolumeClaim.
+     *
+     * @param size the size that it requests
+     */
+    record Claim(Bytes size, boolean bound, boolean terminating) {}
+
+    /** Reads a PersistentVolumeClaim from the API server; empty if it does not exist. */
+    Optional<Claim> claim(Namespace namespace, String name);
 
     /**
      * Creates the PersistentVolumeClaim, or grows it if it is smaller. A refused expansion is only
      * logged, because the content may fit anyway.
      */
     void ensureClaim(Namespace namespace, VolumeGroup.ClaimStorage storage);
+
+    /** Lists the RetainedCopy objects of all nodes from a cache, skipping invalid ones. */
+    List<RetainedCopy> listRetainedCopies();
+
+    /** Creates a RetainedCopy unless it exists. */
+    void createRetainedCopy(RetainedCopy copy);
+
+    /** Deletes a RetainedCopy if it exists. */
+    void deleteRetainedCopy(String name);
 
     /** Returns the objects through which the member's storage mirrors volumes. */
     StorageApi storage();

@@ -3,20 +3,34 @@ package dev.portolan.replication.agent;
 import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.Obstacle;
 import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.Rollback;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.generation.DivergenceDirectories;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The engine for any storage: it takes snapshots of the mounted claims, sends them to the replicas,
  * and restores one on promotion.
  */
 final class NativeEngine implements ReplicationEngine {
+    /**
+     * The time that a new primary's pod gets to be scheduled, pull its gate's image and mount the
+     * claims.
+     */
+    private static final Duration MOUNT_TIMEOUT = Duration.ofMinutes(3);
+
+    private record MountWait(Epoch epoch, long sinceNanos) {}
+
+    private final AgentClock clock;
     private final DurableLedger ledger;
+    private final GroupVolumes volumes;
     private final LocalGenerations generations;
     private final GroupPods pods;
     private final GenerationReplicator replicator;
@@ -25,6 +39,9 @@ final class NativeEngine implements ReplicationEngine {
     private final VolumeHandover handover;
     private final VolumeRollback rollback;
     private final DivergenceDirectories divergences;
+    private final BackgroundTransfer toPrimary;
+    private final FailureStreak failures = new FailureStreak();
+    private Optional<MountWait> mountWait = Optional.empty();
 
     NativeEngine(
             GroupEnvironment environment,
@@ -32,14 +49,17 @@ final class NativeEngine implements ReplicationEngine {
             GroupSnapshotter snapshotter,
             StorageSnapshotter storageSnapshotter) {
         AgentPorts ports = environment.ports();
+        clock = ports.clock();
         ledger = parts.ledger();
+        volumes = parts.volumes();
+        toPrimary = new BackgroundTransfer(environment);
         generations = parts.generations();
         pods = parts.pods();
         replicator = parts.replicator();
         this.snapshotter = snapshotter;
         this.storageSnapshotter = storageSnapshotter;
         handover = new VolumeHandover(ports, generations);
-        rollback = new VolumeRollback(ports, ledger, generations, pods);
+        rollback = new VolumeRollback(ports, parts);
         divergences = new DivergenceDirectories(parts.directory());
     }
 
@@ -49,7 +69,7 @@ final class NativeEngine implements ReplicationEngine {
         divergences.update(volumeGroup.spec().discardDivergences());
         String message = runOnceMounted(volumeGroup);
         rollback.prepare(volumeGroup.spec());
-        return message;
+        return rollback.problem(volumeGroup.spec()).orElse(message);
     }
 
     private String runOnceMounted(VolumeGroup volumeGroup) {
@@ -58,12 +78,18 @@ final class NativeEngine implements ReplicationEngine {
             return rollback.apply(volumeGroup);
         }
         EpochLedger current = ledger.get();
+        if (current.writer().equals(current.epochSeen()) && !current.hasSteppedDown()) {
+            Optional<Obstacle> replaced = volumes.checkIdentity();
+            if (replaced.isPresent()) {
+                pods.finishReading();
+                // The last snapshot of the lost volume may not have been sent yet.
+                replicator.send(volumeGroup.spec().sendTo(), current.epochSeen());
+                return replaced.get().message();
+            }
+        }
         Optional<String> unmounted =
                 switch (current.nextAction(volumeGroup.spec().promote())) {
-                    case AgentAction.PromoteFromSnapshot _ -> {
-                        handover.createClaims(volumeGroup);
-                        yield pods.awaitForRestore();
-                    }
+                    case AgentAction.PromoteFromSnapshot _ -> awaitForPromotion(volumeGroup);
                     case AgentAction.ServeAsPrimary _
                             when volumeGroup.spec().workload().scaledToZero() ->
                             pods.awaitForReading();
@@ -72,7 +98,11 @@ final class NativeEngine implements ReplicationEngine {
                     case AgentAction.PreserveDivergence _
                             when !current.handedOverCleanly(
                                     volumeGroup.spec().promote().orElse(Generation.NONE)) ->
-                            pods.awaitForReading();
+                            current.claims().isEmpty()
+                                    ? Optional.of(
+                                            "waiting for the workload, which names the claims to"
+                                                    + " preserve")
+                                    : pods.awaitForReading(volumes.readableClaims());
                     case AgentAction.Wait _,
                             AgentAction.PromoteInPlace _,
                             AgentAction.ServeAsPrimary _,
@@ -84,6 +114,43 @@ final class NativeEngine implements ReplicationEngine {
                     }
                 };
         return unmounted.orElseGet(() -> run(volumeGroup));
+    }
+
+    /** Returns the reason why a new primary cannot restore yet. A long wait becomes an obstacle. */
+    private Optional<String> awaitForPromotion(VolumeGroup volumeGroup) {
+        Epoch epoch = ledger.get().epochSeen();
+        try {
+            handover.createClaims(volumeGroup);
+        } catch (ReplicationException e) {
+            noteWait(epoch, String.valueOf(e.getMessage()));
+            throw e;
+        }
+        Optional<String> waiting = pods.awaitForRestore();
+        if (waiting.isEmpty() || volumeGroup.spec().workload().scaledToZero()) {
+            mountWait = Optional.empty();
+        } else {
+            noteWait(epoch, waiting.get());
+        }
+        return waiting;
+    }
+
+    private void noteWait(Epoch epoch, String reason) {
+        long nowNanos = clock.nanos().getAsLong();
+        MountWait wait =
+                mountWait
+                        .filter(earlier -> earlier.epoch().equals(epoch))
+                        .orElse(new MountWait(epoch, nowNanos));
+        mountWait = Optional.of(wait);
+        if (nowNanos - wait.sinceNanos() > MOUNT_TIMEOUT.toNanos()) {
+            failures.fail(
+                    epoch,
+                    new Obstacle(
+                            Obstacle.Reason.RestoreFailed,
+                            "no progress for "
+                                    + MOUNT_TIMEOUT.toMinutes()
+                                    + " minutes: "
+                                    + reason));
+        }
     }
 
     private String run(VolumeGroup volumeGroup) {
@@ -98,32 +165,71 @@ final class NativeEngine implements ReplicationEngine {
                 ledger.update(current.markAsWriter());
             }
             case AgentAction.PromoteFromSnapshot(Generation from) -> {
-                handover.promote(volumeGroup, current, from);
                 snapshotter.resetInterval();
-                ledger.update(current.markAsWriter());
+                failures.attempt(
+                        current.epochSeen(),
+                        Obstacle.Reason.RestoreFailed,
+                        () ->
+                                volumes.restoreAndOwn(
+                                        volumeGroup,
+                                        directories ->
+                                                handover.promote(
+                                                        volumeGroup, current, from, directories)));
             }
             case AgentAction.ServeAsPrimary() -> {
-                if (snapshotter.isDue(spec) && !storageSnapshotter.accept(volumeGroup)) {
-                    snapshotter.takeSnapshot(volumeGroup, current.epochSeen());
+                if (!snapshotter.isDue(spec)) {
+                    failures.clear(); // The storage may have taken the snapshot.
+                } else if (!storageSnapshotter.accept(volumeGroup)) {
+                    takeSnapshot(volumeGroup, _ -> {});
                 }
                 return replicator.send(spec.sendTo(), current.epochSeen());
             }
             case AgentAction.StepDown() -> {
                 if (!current.hasSteppedDown()) {
-                    ledger.update(
-                            current.withStepDown(
-                                    snapshotter.takeSnapshot(volumeGroup, current.epochSeen())));
+                    takeSnapshot(volumeGroup, last -> ledger.update(current.withStepDown(last)));
                 }
                 return replicator.send(spec.sendTo(), current.epochSeen());
             }
             case AgentAction.PreserveDivergence(Epoch writerEpoch) -> {
-                handover.preserveDivergence(volumeGroup, current);
+                handover.preserveDivergence(volumeGroup, current, volumes::readableDirectories);
                 ledger.update(current.clearWriter());
                 generations.dropDiverged(spec);
             }
-            case AgentAction.ServeAsSecondary() -> generations.dropDiverged(spec);
+            case AgentAction.ServeAsSecondary() -> {
+                generations.dropDiverged(spec);
+                sendForRestore(spec);
+            }
         }
         return "";
+    }
+
+    private void sendForRestore(VolumeGroup.Spec spec) {
+        spec.rollback()
+                .filter(wanted -> wanted.stage() == Rollback.Stage.Send && !spec.sendTo().isEmpty())
+                .ifPresent(wanted ->
+                        toPrimary.tryStart(() ->
+                                toPrimary.sendForRestore(
+                                        generations.store(),
+                                        wanted.generation(),
+                                        spec.sendTo().getFirst())));
+    }
+
+    /**
+     * Takes a snapshot. Claims that are not mounted, as while the pod restarts, count as no
+     * failure.
+     */
+    private void takeSnapshot(VolumeGroup volumeGroup, Consumer<Generation> done) {
+        Epoch epoch = ledger.get().epochSeen();
+        volumes.requireMounted(volumeGroup);
+        failures.attempt(
+                epoch,
+                Obstacle.Reason.SnapshotFailed,
+                () -> done.accept(snapshotter.takeSnapshot(volumeGroup, epoch)));
+    }
+
+    @Override
+    public Optional<Obstacle> obstacle(Epoch epoch) {
+        return volumes.obstacle().or(() -> failures.obstacle(epoch));
     }
 
     @Override

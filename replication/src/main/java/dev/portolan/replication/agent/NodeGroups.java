@@ -1,7 +1,6 @@
 package dev.portolan.replication.agent;
 
 import dev.portolan.model.volume.Epoch;
-import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.HostRequest;
 import dev.portolan.model.volume.VolumeGroup;
@@ -36,6 +35,8 @@ final class NodeGroups implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeGroups.class);
     private static final Duration NODE_CHECK_INTERVAL = Duration.ofSeconds(15);
 
+    private static final Duration FORMER_HOST_HEAD_START = Duration.ofSeconds(2);
+
     private record NodeCheck(Instant time, Optional<Instant> downSince) {}
 
     private final GroupEnvironment environment;
@@ -43,6 +44,7 @@ final class NodeGroups implements AutoCloseable {
     private final PodFence pods;
     private final Path dataDirectory;
     private final UnreadableLedgers ledgers;
+    private final RetainedStores retained;
     private final Map<GroupName, HostedGroup> hosted = new ConcurrentHashMap<>();
     private final Map<GroupName, GenerationStore> stores = new ConcurrentHashMap<>();
 
@@ -52,6 +54,7 @@ final class NodeGroups implements AutoCloseable {
     /** The groups whose handover was attempted. They stay stopped until its outcome is known. */
     private final Set<GroupName> handedOver = new HashSet<>();
 
+    private final Map<GroupName, Instant> hostlessSince = new HashMap<>();
     private final Map<String, NodeCheck> nodeChecks = new HashMap<>();
     private final Map<String, String> lastErrors = new HashMap<>();
 
@@ -59,18 +62,53 @@ final class NodeGroups implements AutoCloseable {
         this.environment = environment;
         this.dataDirectory = dataDirectory;
         ledgers = new UnreadableLedgers(environment);
+        retained = new RetainedStores(environment, dataDirectory);
         api = environment.ports().member();
         pods = environment.ports().node().pods();
     }
 
-    /** Starts the groups that have a ledger on this node. */
+    /** Starts to renew the leases of the groups that have a ledger on this node. */
     void recover() throws IOException {
         Files.createDirectories(dataDirectory);
+        retained.recover();
         try (Stream<Path> directories = Files.list(dataDirectory)) {
             for (Path directory : directories.toList()) {
                 ledgers.read(directory).ifPresent(this::start);
             }
         }
+    }
+
+    boolean holdsAllLeases() {
+        return hosted.values().stream().noneMatch(group -> group.agent().lacksLease());
+    }
+
+    /** Starts the other work of the recovered groups. Call it before the first {@link #poll}. */
+    void activate() {
+        hosted.values().forEach(HostedGroup::activate);
+    }
+
+    /**
+     * Stops all changes to the data directory, and keeps the leases. Call it after the last {@link
+     * #poll}.
+     */
+    void deactivate() {
+        hosted.values().forEach(HostedGroup::deactivate);
+    }
+
+    /** Passes the control cluster's votes to the groups, in place of {@link #poll}. */
+    void pollVotes() {
+        for (VolumeGroup group : api.listGroups()) {
+            hosted.values().stream()
+                    .map(HostedGroup::agent)
+                    .filter(agent ->
+                            agent.group().toString().equals(group.spec().group())
+                                    && agent.group().namespace().equals(group.namespace()))
+                    .forEach(agent -> agent.leaseRenewer().observe(group.spec()));
+        }
+    }
+
+    RetainedStores retained() {
+        return retained;
     }
 
     /** Handles every VolumeGroup once, and returns the delay until the next call. */
@@ -102,9 +140,13 @@ final class NodeGroups implements AutoCloseable {
             }
         }
         lastErrors.keySet().retainAll(objects);
+        hostlessSince
+                .keySet()
+                .removeIf(name ->
+                        !objects.contains(name.namespace() + "/" + VolumeGroup.objectName(name)));
         for (GroupName name : missing) {
             if (api.find(name).isEmpty()) {
-                forget(name, /* stopPods= */ false);
+                forget(name, /* hostMoved= */ false);
             }
         }
         return environment.options().pollInterval();
@@ -112,7 +154,12 @@ final class NodeGroups implements AutoCloseable {
 
     private void follow(GroupName name, VolumeGroup cached) {
         HostedGroup running = hosted.get(name);
-        if (running != null && isHost(cached)) {
+        if (running != null
+                && isHost(cached)
+                && running.isReplicaOfEarlierApplication(cached.spec())) {
+            // This member missed the end of that protection.
+            forget(name, /* hostMoved= */ false);
+        } else if (running != null && isHost(cached)) {
             running.agent().setDesired(cached);
             cached.status()
                     .host()
@@ -129,8 +176,11 @@ final class NodeGroups implements AutoCloseable {
     private void followNewHost(GroupName name, VolumeGroup current) {
         if (!isHost(current)) {
             // Without a host, the object was deleted and created again, which ended the protection.
-            forget(name, /* stopPods= */ !current.status().host().node().isEmpty());
+            forget(name, /* hostMoved= */ !current.status().host().node().isEmpty());
         } else if (!hosted.containsKey(name)) {
+            if (!stores.containsKey(name)) {
+                retained.revive(name, current.spec().epoch());
+            }
             var file = new LedgerFile(directory(name));
             store(name); // creates the directory
             Optional<EpochLedger> stored = ledgers.read(directory(name));
@@ -141,7 +191,9 @@ final class NodeGroups implements AutoCloseable {
             file.write(ledger);
             requested.remove(name);
             handedOver.remove(name);
-            start(ledger).agent().setDesired(current);
+            HostedGroup group = start(ledger);
+            group.agent().setDesired(current);
+            group.activate();
             ledgers.clear(directory(name));
             LOG.info(
                     "event=group-hosted member={} node={} group={}",
@@ -151,7 +203,27 @@ final class NodeGroups implements AutoCloseable {
         }
     }
 
+    /**
+     * Returns true while a primary's new object is left to a node that has its ledger. If the
+     * object was deleted by mistake, only that node knows which volumes were written.
+     */
+    private boolean isReservedForFormerHost(GroupName name, VolumeGroup cached) {
+        if (!cached.status().host().node().isEmpty()
+                || cached.spec().role() == VolumeGroup.Role.Secondary
+                || retained.canRevive(name, cached.spec().epoch())) {
+            hostlessSince.remove(name);
+            return false;
+        }
+        return Duration.between(hostlessSince.computeIfAbsent(name, _ -> now()), now())
+                        .abs()
+                        .compareTo(FORMER_HOST_HEAD_START)
+                < 0;
+    }
+
     private void compete(GroupName name, VolumeGroup cached) {
+        if (isReservedForFormerHost(name, cached)) {
+            return;
+        }
         PodFence.Pods local = pods.inspect(GroupClaims.of(cached));
         if (local.present()) {
             requested.add(name);
@@ -214,23 +286,25 @@ final class NodeGroups implements AutoCloseable {
         return group;
     }
 
-    /** Deletes a group's ledger and generations. Preserved writes of a former primary stay. */
-    private void forget(GroupName name, boolean stopPods) {
+    /** Ends this node's part in a group, and passes its generations to {@link RetainedStores}. */
+    private void forget(GroupName name, boolean hostMoved) {
         Optional.ofNullable(hosted.remove(name)).ifPresent(HostedGroup::close);
         handedOver.add(name); // so that a failure below is retried
-        var file = new LedgerFile(directory(name));
         Optional<EpochLedger> ledger = ledgers.read(directory(name));
         GroupClaims claims =
                 ledger.map(GroupClaims::of).orElseGet(() -> new GroupClaims(name, List.of()));
         if (Files.exists(directory(name).resolve(LedgerFile.NAME))) {
-            if (stopPods) {
+            if (hostMoved) {
                 pods.stop(claims);
             }
             pods.release(claims);
         }
         ledger.ifPresent(environment.gate()::unregister);
-        store(name).dropDiverged(new Epoch(Long.MAX_VALUE), Generation.NONE);
-        file.delete();
+        retained.retain(
+                store(name),
+                directory(name),
+                ledger.map(EpochLedger::epochSeen).orElse(Epoch.NONE),
+                hostMoved);
         ledgers.clear(directory(name));
         stores.remove(name);
         requested.remove(name);
@@ -242,8 +316,21 @@ final class NodeGroups implements AutoCloseable {
                 name);
     }
 
-    /** Decides on a transfer from the primary, or from the group's host in this member. */
+    /**
+     * Decides on a transfer from the primary, from another node of this member, or for a Restore.
+     */
     ReceiverPolicy.Decision admit(TransferHello hello) {
+        if (hello.epoch().equals(Epoch.NONE)) {
+            return hosted.values().stream()
+                    .flatMap(group -> group.agent().admitForRestore(hello).stream())
+                    .findFirst()
+                    .orElseGet(() ->
+                            new ReceiverPolicy.Refused(
+                                    "no Restore waits for "
+                                            + hello.generation()
+                                            + " of "
+                                            + hello.group()));
+        }
         GroupName name = hello.group();
         HostedGroup group = hosted.get(name);
         if (group != null) {
@@ -286,7 +373,8 @@ final class NodeGroups implements AutoCloseable {
     }
 
     private GenerationStore store(GroupName name) {
-        return stores.computeIfAbsent(name, _ -> GenerationStore.open(name, directory(name)));
+        return stores.computeIfAbsent(
+                name, _ -> GenerationStore.open(name, directory(name), environment.budget()));
     }
 
     private Path directory(GroupName name) {
@@ -301,5 +389,7 @@ final class NodeGroups implements AutoCloseable {
     @Override
     public void close() {
         hosted.values().forEach(HostedGroup::close);
+        hosted.clear();
+        stores.clear();
     }
 }

@@ -1,6 +1,8 @@
 package dev.portolan.replication.agent;
 
 import dev.portolan.model.volume.Divergence;
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.Obstacle;
 import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.Rollback;
 import dev.portolan.model.volume.VolumeGroup;
@@ -24,6 +26,9 @@ interface ReplicationEngine {
 
     /** Returns true if this member could start from its newest generation. Thread-safe. */
     boolean hasUsableCopy();
+
+    /** Returns a lasting problem with this member's volumes in an epoch. Thread-safe. */
+    Optional<Obstacle> obstacle(Epoch epoch);
 
     /** Returns the unreplicated writes that this member keeps. Thread-safe. */
     List<Divergence> divergences();

@@ -238,7 +238,7 @@ final class StorageSnapshotter {
 
     /** Pauses the application until the storage has cut the snapshot, and returns that pause. */
     private WritePause cut(StorageSnapshots.Round round, Request request) {
-        Collection<Path> volumes = ports.directories().forGroup(request.group()).values();
+        Collection<Path> volumes = snapshotter.checkedDirectories(request.group());
         // The storage does not see the page cache. The first flush keeps the second one short.
         flush(volumes);
         agentLock.lock();

@@ -6,6 +6,7 @@ import dev.portolan.model.volume.VolumeGroup.Role;
 import dev.portolan.replication.generation.GenerationId;
 import dev.portolan.replication.mover.TransferHello;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -29,6 +30,9 @@ record TransferAdmission(
         Optional<GenerationId> newest) {
     /** Returns the reason to reject the transfer, or empty to accept it. */
     Optional<String> rejectionReason(TransferHello hello) {
+        if (!hello.generation().epoch().equals(hello.epoch())) {
+            return Optional.of(hello.generation() + " was not taken in epoch " + hello.epoch());
+        }
         int epochComparison = hello.epoch().compareTo(ledger.epochSeen());
         if (epochComparison < 0) {
             return Optional.of(
@@ -53,5 +57,27 @@ record TransferAdmission(
         }
         return newest.filter(stored -> stored.compareTo(hello.generation()) > 0)
                 .map(stored -> self + " already has the newer generation " + stored);
+    }
+
+    /**
+     * Returns the reason to reject a generation from the group's previous host in this member. That
+     * node's generations were all part of the history in the epoch of its hello. In a later epoch,
+     * only those are known to be so that precede one which the receiver has kept.
+     *
+     * @param stored the receiver's generations
+     */
+    Optional<String> historyRejectionReason(TransferHello hello, List<GenerationId> stored) {
+        boolean isHistory =
+                hello.epoch().equals(ledger.epochSeen())
+                        || stored.stream()
+                                .anyMatch(id ->
+                                        id.compareTo(hello.generation()) >= 0
+                                                && id.epoch().compareTo(hello.epoch()) <= 0);
+        return isHistory
+                ? Optional.empty()
+                : Optional.of(
+                        hello.generation()
+                                + " may not be part of the history of epoch "
+                                + ledger.epochSeen());
     }
 }

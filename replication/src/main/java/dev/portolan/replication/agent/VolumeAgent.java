@@ -7,13 +7,19 @@ import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.generation.GenerationStore;
 import dev.portolan.replication.lease.WitnessServer;
 import dev.portolan.replication.mover.GenerationReceiver;
+import dev.portolan.replication.pages.PageBudget;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
+import java.time.Duration;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 
 /**
@@ -26,19 +32,45 @@ import java.util.function.Function;
  * for at most one lease duration.
  */
 public final class VolumeAgent implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(VolumeAgent.class);
+
+    /**
+     * The time for which a successor tries to get its leases from the witnesses, before it takes
+     * over anyway.
+     */
+    private static final Duration TAKEOVER_TIMEOUT = Duration.ofSeconds(30);
+
     private final MemberWriteGate gate = new MemberWriteGate();
 
-    /** The actions that stop what has been started, last first. */
-    private final Deque<Runnable> stops = new ArrayDeque<>();
+    /**
+     * The actions that stop what has been started, last first. A successor needs these stopped
+     * first.
+     */
+    private final Deque<Runnable> dataStops = new ConcurrentLinkedDeque<>();
+
+    /** The same for the renewal of leases, and for the handover itself. */
+    private final Deque<Runnable> stops = new ConcurrentLinkedDeque<>();
+
+    private final CountDownLatch successorEnded = new CountDownLatch(1);
+
+    /** The step that a handover to a successor has reached. Only its loop uses it. */
+    private Stage stage = Stage.ACTIVE;
+
+    private enum Stage {
+        ACTIVE,
+        RENEWING,
+        REPLACED
+    }
 
     private Function<GroupName, Optional<GenerationStore>> hostedStores = _ -> Optional.empty();
 
     private VolumeAgent() {}
 
     /**
-     * Starts the agent, and returns once the gate reflects the persisted state.
+     * Starts the agent, and returns once the gate reflects the persisted state. If another agent
+     * uses the directory, it first takes over from that one; see {@link AgentLocks}.
      *
-     * @param dataDirectory a persistent directory for the agent's exclusive use
+     * @param dataDirectory a persistent directory for the agents of this node
      * @throws ReplicationException if the directory or a listener cannot be opened
      */
     public static VolumeAgent start(
@@ -47,18 +79,25 @@ public final class VolumeAgent implements AutoCloseable {
         try {
             agent.open(self, ports, dataDirectory, options);
             return agent;
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | InterruptedException | RuntimeException e) {
             agent.close();
+            if (e instanceof InterruptedException) {
+                Thread.currentThread().interrupt();
+            }
             throw new ReplicationException("the volume agent of " + self + " cannot start", e);
         }
     }
 
     private void open(
             ClusterName self, AgentPorts ports, Path dataDirectory, VolumeAgentOptions options)
-            throws IOException {
+            throws IOException, InterruptedException {
+        var locks = new AgentLocks(dataDirectory);
+        stops.push(locks::close);
+        locks.acquire(AgentLocks.Lock.SUCCESSOR);
+        locks.acquire(AgentLocks.Lock.DATA);
         AgentNetwork network = ports.network();
         ServerSocket votes = network.listenAsWitness();
-        stops.push(WitnessServer.start(votes, options.tls(), ports.member()::find)::close);
+        dataStops.push(WitnessServer.start(votes, options.tls(), ports.member()::find)::close);
         ServerSocket transfers = network.listen();
         var groups =
                 new NodeGroups(
@@ -67,30 +106,95 @@ public final class VolumeAgent implements AutoCloseable {
                                 ports,
                                 gate,
                                 options,
+                                PageBudget.ofHeap(),
                                 network.advertisedPort(transfers),
                                 network.advertisedPort(votes)),
                         dataDirectory);
         stops.push(groups::close);
+        dataStops.push(groups::deactivate);
         hostedStores = groups::hostedStore;
-        stops.push(
+        dataStops.push(
                 GenerationReceiver.start(
                                 transfers, groups::admit, options.tls(), options.transferTimeout())
                         ::close);
         groups.recover();
+        takeOverLeases(locks, groups, options);
+        groups.activate();
         var loops =
                 new AgentLoops(
                         "volume-agent-" + self, ports.pauseBarrier(), options.pollInterval());
-        stops.push(loops::close);
+        dataStops.push(loops::close);
         loops.repeat("poll", groups::poll);
+        loops.every("retained", options.pollInterval(), groups.retained()::poll);
+        var handover =
+                new AgentLoops(
+                        "volume-agent-" + self, ports.pauseBarrier(), options.pollInterval());
+        stops.push(handover::close);
+        handover.every("handover", options.pollInterval(), () -> handOver(locks, groups));
+    }
+
+    private static void takeOverLeases(
+            AgentLocks locks, NodeGroups groups, VolumeAgentOptions options)
+            throws InterruptedException {
+        long startNanos = System.nanoTime();
+        while (!locks.tryAcquire(AgentLocks.Lock.LEASES)
+                && !groups.holdsAllLeases()
+                && System.nanoTime() - startNanos < TAKEOVER_TIMEOUT.toNanos()) {
+            Thread.sleep(options.pollInterval());
+        }
+        locks.release(AgentLocks.Lock.SUCCESSOR);
+        locks.acquire(AgentLocks.Lock.LEASES);
+    }
+
+    /** Takes the next step of a handover, if a successor has asked for one. */
+    private void handOver(AgentLocks locks, NodeGroups groups) {
+        switch (stage) {
+            case ACTIVE -> {
+                if (locks.isHeldByAnother(AgentLocks.Lock.SUCCESSOR)) {
+                    LOG.info("event=agent-handover-started");
+                    runAll(dataStops);
+                    locks.release(AgentLocks.Lock.DATA);
+                    stage = Stage.RENEWING;
+                }
+            }
+            case RENEWING -> {
+                boolean starting = locks.isHeldByAnother(AgentLocks.Lock.SUCCESSOR);
+                if (!starting && !locks.isHeldByAnother(AgentLocks.Lock.DATA)) {
+                    successorEnded.countDown();
+                    groups.pollVotes();
+                } else if (!starting) {
+                    groups.close();
+                    locks.release(AgentLocks.Lock.LEASES);
+                    stage = Stage.REPLACED;
+                    LOG.info("event=agent-replaced");
+                } else {
+                    groups.pollVotes();
+                }
+            }
+            case REPLACED -> {
+                if (successorEnded.getCount() > 0 && !locks.isHeldByAnother(AgentLocks.Lock.DATA)) {
+                    successorEnded.countDown();
+                }
+            }
+        }
+    }
+
+    /**
+     * Waits until a successor has ended, during or after its takeover. Then start another agent,
+     * which takes over any leases that this one still renews. Close this one only after that one:
+     * closing a file releases all of a process's locks on it.
+     */
+    public void awaitEndOfSuccessor() throws InterruptedException {
+        successorEnded.await();
     }
 
     /** Starts to restore the snapshots that drills ask for, until the agent is closed. */
     public void serveDrills(DrillRestorer.Api api, AgentPorts ports, VolumeAgentOptions options) {
         var restorer =
                 new DrillRestorer(api, ports.directories(), hostedStores, ports.clock().wall());
-        stops.push(restorer::close);
+        dataStops.push(restorer::close);
         var loops = new AgentLoops("volume-agent", ports.pauseBarrier(), options.pollInterval());
-        stops.push(loops::close);
+        dataStops.push(loops::close);
         loops.every("drills", options.pollInterval(), restorer::poll);
     }
 
@@ -101,8 +205,13 @@ public final class VolumeAgent implements AutoCloseable {
 
     @Override
     public void close() {
-        while (!stops.isEmpty()) {
-            stops.pop().run();
+        runAll(dataStops);
+        runAll(stops);
+    }
+
+    private static void runAll(Deque<Runnable> actions) {
+        for (Runnable action = actions.poll(); action != null; action = actions.poll()) {
+            action.run();
         }
     }
 }

@@ -5,6 +5,7 @@ import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.generation.GenerationManifest;
+import dev.portolan.replication.generation.GenerationStore;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,6 +13,7 @@ import org.slf4j.LoggerFactory;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Prepares a member's volumes for a change of primary: preserves local writes that may not have
@@ -43,10 +45,13 @@ final class VolumeHandover {
     }
 
     /** Restores generation {@code from}, or a newer one of the same history, into the claims. */
-    void promote(VolumeGroup volumeGroup, EpochLedger ledger, Generation from) {
-        Map<String, Path> directories = ports.directories().forGroup(volumeGroup);
+    void promote(
+            VolumeGroup volumeGroup,
+            EpochLedger ledger,
+            Generation from,
+            Map<String, Path> directories) {
         if (!ledger.writer().equals(Epoch.NONE)) {
-            preserveDivergence(volumeGroup, ledger);
+            preserveDivergence(volumeGroup, ledger, () -> directories);
         }
         GenerationManifest manifest =
                 newerFromPreviousEpoch(ledger.epochSeen(), from)
@@ -88,16 +93,20 @@ final class VolumeHandover {
 
     /**
      * Copies the volumes to a divergence directory if they may hold unreplicated writes. Skips the
-     * copy after a clean step-down, or if they equal the generation that the new primary starts
-     * from.
+     * copy after a clean step-down, if they are empty or gone, or if they equal the generation that
+     * the new primary starts from.
      */
-    void preserveDivergence(VolumeGroup volumeGroup, EpochLedger ledger) {
+    void preserveDivergence(
+            VolumeGroup volumeGroup, EpochLedger ledger, Supplier<Map<String, Path>> volumes) {
         Epoch writerEpoch = ledger.writer();
         Generation floor = volumeGroup.spec().promote().orElse(Generation.NONE);
         if (ledger.handedOverCleanly(floor)) {
             return;
         }
-        Map<String, Path> directories = ports.directories().forGroup(volumeGroup);
+        Map<String, Path> directories = volumes.get();
+        if (directories.values().stream().allMatch(GenerationStore::isEmpty)) {
+            return;
+        }
         boolean fullyReplicated =
                 writerEpoch.next().equals(ledger.epochSeen())
                         && generations

@@ -1,20 +1,30 @@
 package dev.portolan.replication.agent;
 
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.Rollback;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.generation.GenerationManifest;
+import dev.portolan.replication.generation.GenerationStore;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Rolls the primary's volumes back to an older generation. No generation is deleted: the next
@@ -27,16 +37,19 @@ final class VolumeRollback {
     private final AgentPorts ports;
     private final DurableLedger ledger;
     private final LocalGenerations generations;
+    private final GroupVolumes volumes;
     private final GroupPods pods;
+    private final ImportedGeneration imported;
     private volatile Generation prepared = Generation.NONE;
-    private volatile Generation withOtherClaims = Generation.NONE;
+    private volatile Optional<GenerationManifest> withOtherClaims = Optional.empty();
 
-    VolumeRollback(
-            AgentPorts ports, DurableLedger ledger, LocalGenerations generations, GroupPods pods) {
+    VolumeRollback(AgentPorts ports, GroupParts parts) {
         this.ports = ports;
-        this.ledger = ledger;
-        this.generations = generations;
-        this.pods = pods;
+        ledger = parts.ledger();
+        generations = parts.generations();
+        volumes = parts.volumes();
+        pods = parts.pods();
+        imported = parts.imported();
     }
 
     /**
@@ -45,21 +58,66 @@ final class VolumeRollback {
      */
     void prepare(VolumeGroup.Spec spec) {
         Optional<Generation> wanted = generationOf(spec, Rollback.Stage.Prepare);
-        // A pod that restarts on another node would take the group there, without its older
-        // generations.
+        // A pod that restarts on another node would take the group there, and the generation would
+        // follow only later.
         pods.holdMounts(
                 wanted.isPresent()
                         || (generationOf(spec, Rollback.Stage.Apply).isPresent()
                                 && !ledger.get().isWriter()));
-        Optional<GenerationManifest> manifest = wanted.flatMap(generations.store()::find);
+        GenerationStore store = storeOf(spec.rollback());
+        Optional<GenerationManifest> manifest = wanted.flatMap(store::find);
         if (manifest.isEmpty()) {
             prepared = Generation.NONE;
-        } else if (!prepared.equals(wanted.orElseThrow()) && generations.isIntact(manifest.get())) {
-            boolean fits =
-                    generations.store().claims(manifest.get()).equals(Set.copyOf(spec.claims()));
+        } else if (!prepared.equals(wanted.orElseThrow())
+                && !manifest.equals(withOtherClaims)
+                && LocalGenerations.isIntact(store, manifest.get())) {
+            boolean fits = claimsFor(store, manifest.get(), spec).isPresent();
             prepared = fits ? wanted.orElseThrow() : Generation.NONE;
-            withOtherClaims = fits ? Generation.NONE : wanted.orElseThrow();
+            withOtherClaims = manifest.filter(_ -> !fits);
         }
+    }
+
+    private GenerationStore storeOf(Optional<Rollback> rollback) {
+        return imported.follow(rollback).orElse(generations.store());
+    }
+
+    /**
+     * Returns the group's claim for each claim of a generation, or empty if they do not correspond.
+     * A claim of another application corresponds by its name, or else as the only one left, or else
+     * by the part of its name before the first hyphen, which is the name of a StatefulSet's
+     * template.
+     */
+    private static Optional<Map<String, String>> claimsFor(
+            GenerationStore store, GenerationManifest manifest, VolumeGroup.Spec spec) {
+        Set<String> saved = store.claims(manifest);
+        Set<String> own = Set.copyOf(spec.claims());
+        boolean isForeign =
+                spec.rollback()
+                        .flatMap(Rollback::source)
+                        .filter(source -> !source.copy().isEmpty())
+                        .isPresent();
+        return (isForeign || saved.equals(own)) ? pairClaims(saved, own) : Optional.empty();
+    }
+
+    static Optional<Map<String, String>> pairClaims(Set<String> saved, Set<String> own) {
+        Set<String> renamed = Sets.difference(own, saved);
+        Map<String, String> pairs = new HashMap<>();
+        for (String claim : saved) {
+            List<String> matches =
+                    own.contains(claim)
+                            ? List.of(claim)
+                            : renamed.stream()
+                                    .filter(other ->
+                                            renamed.size() == 1
+                                                    || other.replaceFirst("-.*", "")
+                                                            .equals(claim.replaceFirst("-.*", "")))
+                                    .toList();
+            if (matches.size() != 1 || pairs.containsValue(matches.getFirst())) {
+                return Optional.empty();
+            }
+            pairs.put(claim, matches.getFirst());
+        }
+        return Optional.of(pairs).filter(_ -> pairs.size() == own.size());
     }
 
     /** Returns true if the volumes must be rolled back before this member may write. */
@@ -76,7 +134,8 @@ final class VolumeRollback {
      */
     String apply(VolumeGroup volumeGroup) {
         Generation number = generationOf(volumeGroup.spec(), Rollback.Stage.Apply).orElseThrow();
-        Optional<GenerationManifest> manifest = generations.store().find(number);
+        GenerationStore store = storeOf(volumeGroup.spec().rollback());
+        Optional<GenerationManifest> manifest = store.find(number);
         if (manifest.isEmpty()) {
             return "generation " + number + " is not stored on this member";
         }
@@ -84,18 +143,25 @@ final class VolumeRollback {
         if (unmounted.isPresent()) {
             return unmounted.get();
         }
-        Map<String, Path> directories = ports.directories().forGroup(volumeGroup);
         EpochLedger current = ledger.get();
-        if (!current.writer().equals(Epoch.NONE)) {
-            generations
-                    .store()
-                    .preserveDivergence(
-                            current.writer(), ports.clock().wall().instant(), directories);
-            // From here on, no later epoch may take the volumes for complete.
-            ledger.update(current.clearWriter());
-        }
-        generations.store().restore(manifest.get(), directories);
-        ledger.update(ledger.get().markAsWriter());
+        Map<String, String> claims =
+                claimsFor(store, manifest.get(), volumeGroup.spec())
+                        .orElseThrow(() ->
+                                new ReplicationException(
+                                        "generation "
+                                                + number
+                                                + " has other claims than the workload"));
+        store.skipOwners(volumeGroup.spec().mover().skipOwners());
+        volumes.restoreAndOwn(
+                volumeGroup,
+                directories -> {
+                    setAside(directories);
+                    store.restore(
+                            manifest.get(),
+                            Maps.transformValues(
+                                    claims,
+                                    claim -> Objects.requireNonNull(directories.get(claim))));
+                });
         LOG.info(
                 "event=rolled-back group={} epoch={} generation={}",
                 current.group(),
@@ -104,23 +170,74 @@ final class VolumeRollback {
         return "";
     }
 
+    /** Copies the volumes to a divergence directory, and marks their content as obsolete. */
+    private void setAside(Map<String, Path> directories) {
+        EpochLedger current = ledger.get();
+        if (!current.writer().equals(Epoch.NONE)
+                && !directories.values().stream().allMatch(GenerationStore::isEmpty)) {
+            generations
+                    .store()
+                    .preserveDivergence(
+                            current.writer(), ports.clock().wall().instant(), directories);
+        }
+        // From here on, no later epoch may take the volumes for complete.
+        ledger.update(current.clearWriter());
+    }
+
     /** Returns the retained generations. The one that the spec names is never thinned out. */
     RestorePoint.Report report(Optional<Rollback> rollback) {
-        List<RestorePoint> all =
-                generations.store().all().stream()
-                        .filter(manifest -> !manifest.id().number().equals(withOtherClaims))
-                        .map(manifest ->
-                                new RestorePoint(manifest.id().number(), manifest.snapshotTime()))
-                        .toList();
-        Set<RestorePoint> listed = Set.copyOf(RestorePoint.thin(all, RestorePoint.MAX_LISTED - 1));
+        GenerationStore store = generations.store();
+        List<GenerationManifest> beforeLosses = store.beforeLosses();
+        List<RestorePoint> points =
+                new ArrayList<>(
+                        listed(
+                                fitting(store).toList(),
+                                beforeLosses,
+                                rollback.map(Rollback::generation).orElse(Generation.NONE)));
+        Optional<RestorePoint.Source> source = rollback.flatMap(Rollback::source);
+        if (source.isPresent()) {
+            fitting(storeOf(rollback))
+                    .forEach(manifest -> points.add(manifest.restorePoint().heldBy(source.get())));
+        }
         return new RestorePoint.Report(
-                all.stream()
-                        .filter(point ->
-                                listed.contains(point)
-                                        || rollback.map(Rollback::generation)
-                                                .equals(Optional.of(point.generation())))
-                        .toList(),
-                prepared);
+                points,
+                prepared,
+                beforeLosses.stream().map(GenerationManifest::restorePoint).toList());
+    }
+
+    private Stream<GenerationManifest> fitting(GenerationStore store) {
+        return store.all().stream()
+                .filter(manifest -> !withOtherClaims.equals(Optional.of(manifest)));
+    }
+
+    /**
+     * Returns the points for a status, with room for one more. It keeps the pinned ones and one
+     * number.
+     */
+    static List<RestorePoint> listed(
+            List<GenerationManifest> all, List<GenerationManifest> pinned, Generation number) {
+        List<RestorePoint> points = all.stream().map(GenerationManifest::restorePoint).toList();
+        Set<RestorePoint> kept =
+                new HashSet<>(
+                        RestorePoint.thin(points, RestorePoint.MAX_LISTED - 2 - pinned.size()));
+        pinned.forEach(manifest -> kept.add(manifest.restorePoint()));
+        return points.stream()
+                .filter(point -> kept.contains(point) || point.generation().equals(number))
+                .toList();
+    }
+
+    /** Returns a description of a received generation that cannot be restored. */
+    Optional<String> problem(VolumeGroup.Spec spec) {
+        return withOtherClaims
+                .filter(manifest ->
+                        spec.rollback().flatMap(Rollback::source).isPresent()
+                                && storeOf(spec.rollback()).all().contains(manifest))
+                .map(manifest ->
+                        "generation "
+                                + manifest.id().number()
+                                + " of "
+                                + manifest.group()
+                                + " has other claims than the workload");
     }
 
     private static Optional<Generation> generationOf(VolumeGroup.Spec spec, Rollback.Stage stage) {

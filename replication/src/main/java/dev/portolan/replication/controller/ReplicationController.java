@@ -38,6 +38,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * The controller for ProtectedApplication objects. While this node is the leader, it reconciles
@@ -61,6 +62,7 @@ public final class ReplicationController implements AutoCloseable {
     private final OperationStatusWriter operationWriter;
     private final ProtectionFinalizer finalizer;
     private final ReleasedGroupSweeper sweeper;
+    private final RetainedCopyMirror retainedCopies;
     private final DrillRunner drills;
     private final DrillSweeper drillSweeper;
     private final ExecutorService workers =
@@ -104,6 +106,7 @@ public final class ReplicationController implements AutoCloseable {
         operationWriter = new OperationStatusWriter(store, events);
         finalizer = new ProtectionFinalizer(store, members, epochs, events);
         sweeper = new ReleasedGroupSweeper(store, members, epochs, options.failbackDelay());
+        retainedCopies = new RetainedCopyMirror(store, members);
         drillSweeper = new DrillSweeper(store, members, workers, clock);
         drills =
                 new DrillRunner(
@@ -142,7 +145,7 @@ public final class ReplicationController implements AutoCloseable {
                 new ReplicationController(
                         store, members, epochs, placements, leadership, events, options, clock);
         controller.loop.start();
-        controller.workers.execute(controller::sweepPeriodically);
+        controller.startSweeps();
         return controller;
     }
 
@@ -162,14 +165,30 @@ public final class ReplicationController implements AutoCloseable {
         }
     }
 
-    private void sweepPeriodically() {
+    private void startSweeps() {
+        Duration interval = options.statusInterval();
+        workers.execute(() ->
+                sweepEvery(interval.multipliedBy(4), term -> sweeper.sweep(term, clock.instant())));
+        workers.execute(() ->
+                sweepEvery(
+                        interval,
+                        term ->
+                                retainedCopies.run(
+                                        reader.unfinishedOperations(Namespace.NONE),
+                                        term,
+                                        clock.instant())));
+    }
+
+    private void sweepEvery(Duration interval, Consumer<Term> sweep) {
         try {
             while (true) {
-                Thread.sleep(options.statusInterval().multipliedBy(4));
+                Thread.sleep(interval);
                 try {
-                    leadership.leaderTerm().ifPresent(term -> sweeper.sweep(term, clock.instant()));
+                    leadership.leaderTerm().ifPresent(sweep);
                 } catch (StoreException e) {
                     LOG.info("event=sweep-failed reason=\"{}\"", e.getMessage());
+                } catch (RuntimeException e) {
+                    LOG.error("event=sweep-failed", e);
                 }
             }
         } catch (InterruptedException e) {
@@ -198,6 +217,9 @@ public final class ReplicationController implements AutoCloseable {
             LOG.info("event=application-list-failed reason=\"{}\"", e.getMessage());
         } catch (RejectedExecutionException e) {
             LOG.debug("event=closing");
+        } catch (RuntimeException e) {
+            // This thread starts every failover, so nothing may end it.
+            LOG.error("event=replication-round-failed", e);
         }
     }
 

@@ -36,7 +36,7 @@ public final class DurableFileOps {
     }
 
     /** Calls fsync on a file or directory. */
-    static void sync(Path path) throws IOException {
+    public static void sync(Path path) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             channel.force(true);
         }
@@ -57,7 +57,7 @@ public final class DurableFileOps {
     }
 
     /** Deletes a directory tree if it exists, without following symbolic links. */
-    static void deleteRecursively(Path root) throws IOException {
+    public static void deleteRecursively(Path root) throws IOException {
         if (Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
             MoreFiles.deleteRecursively(root, RecursiveDeleteOption.ALLOW_INSECURE);
         }

@@ -22,9 +22,9 @@ final class FileClones implements AutoCloseable {
     /** Each clone holds a descriptor. */
     static final int MAX_CLONES = 1024;
 
-    /** A clone whose manifest entry, which ends at {@code entryEnd}, still needs its digests. */
+    /** A clone whose manifest entry, at the position {@code ordinal}, still lacks its pages. */
     record Pending(
-            OpenFile file, long sizeBytes, boolean sparse, long entryEnd, PageDigests previous) {}
+            OpenFile file, long sizeBytes, boolean sparse, int ordinal, PageDigests previous) {}
 
     private final List<Pending> pending = new ArrayList<>();
     private final Closer files = Closer.create();
@@ -42,17 +42,32 @@ final class FileClones implements AutoCloseable {
         pending.add(clone);
     }
 
-    /** Reads the clones, and writes their digests into the manifest. */
-    void complete(FileDigester digester, ManifestWriter manifest) throws IOException {
+    boolean isEmpty() {
+        return pending.isEmpty();
+    }
+
+    /** Copies the entries of a draft into a manifest, and reads the clones to complete theirs. */
+    void complete(FileDigester digester, ManifestReader draft, ManifestWriter manifest)
+            throws IOException {
         for (Pending each : pending) {
-            long sizeBytes = each.sizeBytes();
+            while (draft.next() && draft.ordinal() < each.ordinal()) {
+                manifest.copy(draft);
+            }
             try (OpenFile file = each.file()) {
-                PageDigests pages = digester.read(file, sizeBytes, each.sparse(), each.previous());
-                if (pages.sizeBytes() != sizeBytes) {
+                PageDigests pages =
+                        digester.read(file, each.sizeBytes(), each.sparse(), each.previous());
+                if (pages.sizeBytes() != each.sizeBytes()) {
                     throw new IOException(file + " shrank while its writers were paused");
                 }
-                manifest.replaceDigests(each.entryEnd(), pages);
+                manifest.write(
+                        new ManifestEntry(
+                                draft.path(),
+                                draft.entry().metadata(),
+                                new ManifestEntry.Data(pages, each.sparse())));
             }
+        }
+        while (draft.next()) {
+            manifest.copy(draft);
         }
     }
 

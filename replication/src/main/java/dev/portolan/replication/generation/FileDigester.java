@@ -39,13 +39,12 @@ final class FileDigester implements AutoCloseable {
      */
     PageDigests read(OpenFile file, long sizeBytes, boolean sparse, PageDigests previous)
             throws IOException {
-        ByteBuffer digests =
-                ByteBuffer.allocate((int) PageDigests.pageCount(sizeBytes) * PageDigest.BYTES);
+        var digests = new PageDigests.Builder();
         long size = sizeBytes;
         long offset = 0;
         while (offset < size) {
             if (sparse) {
-                // The digests of the skipped pages stay zero, which stands for pages of zeros.
+
                 long data = file.nextData(offset);
                 if (data >= size) {
                     break;
@@ -56,37 +55,38 @@ final class FileDigester implements AutoCloseable {
             if (batch.hasRemaining()) {
                 size = offset + batch.position();
             }
-            digestBatch((int) (offset / PageDigest.PAGE_BYTES), previous, digests);
+            digestBatch(offset / PageDigest.PAGE_BYTES, previous, digests);
+            GenerationLimits.checkSize(1, digests.count());
             offset += batch.position();
         }
-        return new PageDigests(
-                size, digests.limit((int) PageDigests.pageCount(size) * PageDigest.BYTES));
+        return digests.build(size);
     }
 
-    private void digestBatch(int firstPage, PageDigests previous, ByteBuffer digests)
+    private void digestBatch(long firstPage, PageDigests previous, PageDigests.Builder digests)
             throws IOException {
+        var found = new PageDigest[(int) PageDigests.pageCount(batch.position())];
         List<Integer> changed = new ArrayList<>();
-        for (int i = 0; i < PageDigests.pageCount(batch.position()); i++) {
-            if (isUnchanged(batchPage(i), firstPage + i, previous)) {
-                previous.digest(firstPage + i).write(digests, (firstPage + i) * PageDigest.BYTES);
+        for (int i = 0; i < found.length; i++) {
+            int before = previous.indexOf(firstPage + i);
+            if (before >= 0 && isUnchanged(batchPage(i), previous, before)) {
+                found[i] = previous.digest(before);
             } else {
                 changed.add(i);
             }
         }
-        List<PageDigest> hashed =
-                (changed.size() < MIN_PARALLEL_PAGES ? changed.stream() : changed.parallelStream())
-                        .map(i -> PageDigest.of(batchPage(i)))
-                        .toList();
-        for (int i = 0; i < changed.size(); i++) {
-            int page = firstPage + changed.get(i);
-            ByteBuffer bytes = batchPage(changed.get(i));
-            PageDigest digest = hashed.get(i);
-            if (page < previous.count() && digest.equals(previous.digest(page))) {
+        (changed.size() < MIN_PARALLEL_PAGES ? changed.stream() : changed.parallelStream())
+                .forEach(i -> found[i] = PageDigest.of(batchPage(i)));
+        for (int i : changed) {
+            ByteBuffer bytes = batchPage(i);
+            int before = previous.indexOf(firstPage + i);
+            if (before >= 0 && found[i].equals(previous.digest(before))) {
                 // Equal digests with different bytes: the check discards the damaged stored page.
-                stored.verify(digest, bytes.remaining());
+                stored.verify(found[i], bytes.remaining());
             }
-            store.add(digest, bytes);
-            digest.write(digests, page * PageDigest.BYTES);
+            store.add(found[i], bytes);
+        }
+        for (int i = 0; i < found.length; i++) {
+            digests.add(firstPage + i, found[i]);
         }
     }
 
@@ -95,12 +95,12 @@ final class FileDigester implements AutoCloseable {
         return batch.slice(start, Math.min(PageDigest.PAGE_BYTES, batch.position() - start));
     }
 
-    private boolean isUnchanged(ByteBuffer bytes, int page, PageDigests previous)
+    private boolean isUnchanged(ByteBuffer bytes, PageDigests previous, int index)
             throws IOException {
-        if (page >= previous.count() || previous.length(page) != bytes.remaining()) {
+        if (previous.length(index) != bytes.remaining()) {
             return false;
         }
-        Optional<ByteBuffer> old = stored.read(previous.digest(page), bytes.remaining());
+        Optional<ByteBuffer> old = stored.read(previous.digest(index), bytes.remaining());
         return old.isPresent() && old.get().mismatch(bytes) < 0;
     }
 

@@ -67,14 +67,31 @@ record FileMetadata(
     }
 
     /** Applies the metadata to an inode whose content is complete. */
-    void applyTo(Descriptor inode) throws IOException {
+    void applyTo(Descriptor inode, boolean skipOwner) throws IOException {
         // The owner is first, because changing it clears setuid and capabilities.
-        inode.setOwner(uid, gid);
+        if (!skipOwner) {
+            setOwner(inode);
+        }
         // "user." goes before "system.", whose ACL may take away the permission to set it.
         for (var attribute : attributes.descendingMap().entrySet()) {
             inode.setExtendedAttribute(attribute.getKey(), attribute.getValue());
         }
-        applyModeAndTime(inode, permissions);
+        // With the agent as its owner, a setuid file would run as root.
+        applyModeAndTime(
+                inode,
+                (skipOwner && type != FileType.DIRECTORY) ? permissions & ~06000 : permissions);
+    }
+
+    private void setOwner(Descriptor inode) throws IOException {
+        try {
+            inode.setOwner(uid, gid);
+        } catch (IOException e) {
+            throw new IOException(
+                    e.getMessage()
+                            + "; if this storage refuses chown, set skipOwners in the"
+                            + " ReplicationPolicy",
+                    e);
+        }
     }
 
     /** Applies only what grants no privilege on this host. */

@@ -42,7 +42,8 @@ final class GenerationCatalog {
     private final Map<GenerationId, Integer> pinCounts = new HashMap<>();
     private final Map<ClusterName, GenerationId> transferBases = new HashMap<>();
 
-    private volatile Retention retention = Retention.DEFAULT;
+    private volatile Optional<Retention> retention = Optional.empty();
+    private volatile boolean pruningSuspended;
     private volatile Generation spared = Generation.NONE;
 
     GenerationCatalog(GroupName group, Path root) {
@@ -116,12 +117,16 @@ final class GenerationCatalog {
         transferBases.put(peer, id);
     }
 
+    void suspendPruning(boolean suspended) {
+        pruningSuspended = suspended;
+    }
+
     void spare(Generation number) {
         spared = number;
     }
 
     void retain(Retention newRetention) {
-        retention = newRetention;
+        retention = Optional.of(newRetention);
     }
 
     /** Durably adds a generation whose manifest file and pages are synced, and prunes old ones. */
@@ -131,8 +136,25 @@ final class GenerationCatalog {
         DurableFileOps.sync(root);
         complete.put(manifest.id(), manifest);
         transferBases.values().removeIf(id -> id.epoch().compareTo(manifest.id().epoch()) < 0);
+        prune();
+    }
+
+    synchronized List<DataLoss> losses() {
+        return DataLoss.find(all(), retention.orElse(Retention.DEFAULT).graceDuration());
+    }
+
+    /**
+     * Deletes the generations that nothing retains. A failure is logged, and left to the next call.
+     */
+    synchronized void prune() {
+        Optional<Retention> rules = retention;
+        if (rules.isEmpty() || pruningSuspended) {
+            return;
+        }
         List<GenerationManifest> all = all();
-        BitSet kept = retention.select(all.stream().map(GenerationManifest::snapshotTime).toList());
+        BitSet kept =
+                rules.get().select(all.stream().map(GenerationManifest::snapshotTime).toList());
+        losses().stream().flatMap(DataLoss::generations).map(all::indexOf).forEach(kept::set);
         IntStream.range(0, all.size())
                 .filter(i -> all.get(i).id().number().compareTo(spared) <= 0)
                 .findFirst()
@@ -147,7 +169,7 @@ final class GenerationCatalog {
         try {
             drop(surplus);
         } catch (IOException e) {
-            // The commit has still succeeded. The next one prunes again.
+
             LOG.warn("event=prune-failed group={} reason=\"{}\"", group, e.toString());
         }
     }

@@ -12,9 +12,7 @@ public final class GenerationLimits {
     /** The heap that is set aside for a page: its index entry in two generations, and slack. */
     private static final int HEAP_BYTES_PER_PAGE = 256;
 
-    /**
-     * The most pages, including holes, and the most entries. About a million for 256 MiB of heap.
-     */
+    /** The most pages with data, and the most entries. About a million for 256 MiB of heap. */
     public static final int MAX_PAGES =
             (int) Math.min(Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_PAGE, 1 << 24);
 
@@ -41,7 +39,7 @@ public final class GenerationLimits {
                             + MAX_PAGES
                             + " files or "
                             + MAX_PAGES / ((1 << 20) / PageDigest.PAGE_BYTES)
-                            + " MiB, counting holes and a full page of 16 KiB for each file; give"
+                            + " MiB of data, counting a full page of 16 KiB for each file; give"
                             + " the volume agent more memory");
         }
     }

@@ -1,6 +1,7 @@
 package dev.portolan.replication.generation;
 
 import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.RestorePoint;
 
 import java.time.Instant;
 
@@ -10,7 +11,7 @@ import java.time.Instant;
  *
  * @param snapshotTime the time at which writes were paused, on the primary's wall clock
  * @param applicationConsistent true if the application flushed its state before the snapshot
- * @param contentBytes the total size of all files
+ * @param pageCount the number of pages that are not all zeros; a small file has one
  * @param digest the SHA-256 of the manifest in hexadecimal, which identifies the whole content
  */
 public record GenerationManifest(
@@ -18,5 +19,9 @@ public record GenerationManifest(
         GenerationId id,
         Instant snapshotTime,
         boolean applicationConsistent,
-        long contentBytes,
-        String digest) {}
+        long pageCount,
+        String digest) {
+    public RestorePoint restorePoint() {
+        return new RestorePoint(id.number(), snapshotTime);
+    }
+}

@@ -6,10 +6,12 @@ import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.Retention;
 import dev.portolan.replication.ReplicationException;
+import dev.portolan.replication.pages.PageBudget;
 import dev.portolan.replication.pages.PageReader;
 import dev.portolan.replication.pages.PageStore;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
 /**
  * The on-disk store of one volume group's numbered snapshots (generations) on one member.
@@ -52,6 +55,8 @@ public final class GenerationStore {
     private final AtomicReference<Optional<LastSnapshot>> lastSnapshot =
             new AtomicReference<>(Optional.empty());
 
+    private volatile boolean skipOwners;
+
     private GenerationStore(GroupName group, Path root, PageStore pages) {
         this.group = group;
         this.root = root;
@@ -60,13 +65,20 @@ public final class GenerationStore {
         maintenance = new StoreMaintenance(catalog, pages);
     }
 
-    /** Opens the store in {@code root}, and cleans up after a crash. */
+    /** Opens a store that has the whole heap to itself. */
     public static GenerationStore open(GroupName group, Path root) {
+        return open(group, root, PageBudget.ofHeap());
+    }
+
+    /** Opens the store in {@code root}, and cleans up after a crash. */
+    public static GenerationStore open(GroupName group, Path root, PageBudget budget) {
         try {
             Path packs = root.resolve("packs");
             DurableFileOps.createDirectories(packs);
             Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));
-            var store = new GenerationStore(group, root, PageStore.open(packs));
+            var store =
+                    new GenerationStore(
+                            group, root, PageStore.open(packs, budget, group.namespace()));
             store.catalog.recover();
             store.maintenance.quarantineIncomplete();
             return store;
@@ -79,9 +91,24 @@ public final class GenerationStore {
         return group;
     }
 
-    /** Sets the generations that later commits retain. It is not persisted. */
+    /**
+     * Sets the generations to retain, which are all of them until this is called. It is not
+     * persisted.
+     */
     public void retain(Retention retention) {
         catalog.retain(retention);
+    }
+
+    /**
+     * Sets whether later restores leave the owners of files to the storage. It is not persisted.
+     */
+    public void skipOwners(boolean skip) {
+        skipOwners = skip;
+    }
+
+    /** Keeps every generation, as while older ones are arriving, or stops doing so. */
+    public void suspendPruning(boolean suspended) {
+        catalog.suspendPruning(suspended);
     }
 
     /**
@@ -94,6 +121,14 @@ public final class GenerationStore {
     /** Returns the complete generations, newest first. */
     public List<GenerationManifest> all() {
         return catalog.all();
+    }
+
+    /**
+     * Returns the generations that are kept because a later one lacks most of their data, newest
+     * first.
+     */
+    public List<GenerationManifest> beforeLosses() {
+        return catalog.losses().stream().map(DataLoss::lastGood).toList();
     }
 
     /** Returns the newest complete generation. */
@@ -227,6 +262,8 @@ public final class GenerationStore {
     private StagedGeneration stage() {
         try {
             maintenance.scrub();
+            catalog.prune(); // A shorter retention must free the room that this generation may
+            // lack.
             return new StagedGeneration(root, catalog, pages, maintenance);
         } catch (IOException e) {
             throw new ReplicationException("cannot write generations of " + group, e);
@@ -275,11 +312,20 @@ public final class GenerationStore {
         }
     }
 
-    /** Returns the names of the claims in a generation. */
+    /**
+     * Returns the names of the claims in a generation. If its manifest is damaged, it is
+     * quarantined.
+     */
     public Set<String> claims(GenerationManifest manifest) {
-        try (ManifestReader entries = ManifestReader.open(manifestFile(manifest))) {
-            return VolumeRestorer.claims(entries);
+        try {
+            ManifestReader.verifyChecksum(manifestFile(manifest));
+            try (ManifestReader entries = ManifestReader.open(manifestFile(manifest))) {
+                return VolumeRestorer.claims(entries);
+            }
         } catch (IOException e) {
+            if (e instanceof DamagedGenerationException) {
+                quarantine(manifest);
+            }
             throw new ReplicationException("cannot read " + manifest.id() + " of " + group, e);
         }
     }
@@ -309,7 +355,7 @@ public final class GenerationStore {
             }
             try (ManifestReader entries = ManifestReader.open(manifestFile(manifest));
                     PageReader reader = pages.reader();
-                    var restorer = new VolumeRestorer(reader)) {
+                    var restorer = new VolumeRestorer(reader, skipOwners)) {
                 restorer.restore(entries, volumes);
             }
         } catch (IOException | IllegalArgumentException e) {
@@ -368,7 +414,7 @@ public final class GenerationStore {
                                 WritePause.stoppedAt(now));
                 ManifestReader entries = ManifestReader.open(staged.manifestFile());
                 PageReader reader = pages.reader();
-                var restorer = new VolumeRestorer(reader)) {
+                var restorer = new VolumeRestorer(reader, skipOwners)) {
             DurableFileOps.deleteRecursively(staging);
             restorer.export(entries, Files.createDirectories(staging.resolve("content")));
             DurableFileOps.sync(Files.copy(staged.manifestFile(), staging.resolve("manifest")));
@@ -379,6 +425,32 @@ public final class GenerationStore {
         } catch (IOException e) {
             throw new ReplicationException(
                     "cannot preserve the unreplicated writes of " + group, e);
+        }
+    }
+
+    /** Returns the size of the stored pages. */
+    public long storedBytes() {
+        return pages.storedBytes();
+    }
+
+    /** Returns true if a volume is a file system with nothing in it. */
+    public static boolean isEmpty(Path volume) {
+        if (!Files.isDirectory(volume)) {
+            return false;
+        }
+        try (Stream<Path> entries = Files.list(volume)) {
+            return entries.allMatch(entry -> entry.endsWith(VolumeScanner.LOST_AND_FOUND));
+        } catch (IOException | UncheckedIOException e) {
+            throw new ReplicationException("cannot list " + volume, e);
+        }
+    }
+
+    /** Returns the store's share of the {@link PageBudget}. Do not use the store afterwards. */
+    public void close() {
+        try {
+            pages.close();
+        } catch (IOException e) {
+            throw new ReplicationException("cannot close the generations of " + group, e);
         }
     }
 }

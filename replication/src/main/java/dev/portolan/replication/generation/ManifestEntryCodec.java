@@ -50,6 +50,8 @@ final class ManifestEntryCodec {
             case Data(PageDigests pages, boolean sparse) ->
                     out.put(sparse ? SPARSE_DATA : DENSE_DATA)
                             .putLong(pages.sizeBytes())
+                            .putInt(pages.runs().limit() / PageDigests.RUN_BYTES)
+                            .put(pages.runs().duplicate())
                             .put(pages.digests().duplicate());
             case Symlink(String target) -> putText(out.put(SYMLINK), target);
             case HardLink(EntryPath first) -> putText(out.put(HARD_LINK), first.encoded());
@@ -61,7 +63,11 @@ final class ManifestEntryCodec {
     private static int contentBytes(Content content) {
         return switch (content) {
             case Directory _ -> 0;
-            case Data data -> Long.BYTES + data.pages().digests().limit();
+            case Data data ->
+                    Long.BYTES
+                            + Integer.BYTES
+                            + data.pages().runs().limit()
+                            + data.pages().digests().limit();
             case Symlink(String target) -> Integer.BYTES + target.length();
             case HardLink(EntryPath first) -> Integer.BYTES + first.encoded().length();
             case Node _ -> Long.BYTES;
@@ -101,9 +107,7 @@ final class ManifestEntryCodec {
         Content content =
                 switch (kind) {
                     case DIRECTORY -> new Directory();
-                    case DENSE_DATA, SPARSE_DATA ->
-                            new Data(
-                                    new PageDigests(in.getLong(), in.slice()), kind == SPARSE_DATA);
+                    case DENSE_DATA, SPARSE_DATA -> new Data(pages(in), kind == SPARSE_DATA);
                     case SYMLINK -> new Symlink(text(in, GenerationLimits.MAX_PATH_BYTES));
                     case HARD_LINK ->
                             new HardLink(
@@ -114,6 +118,16 @@ final class ManifestEntryCodec {
                                     path + " has the unknown kind " + kind);
                 };
         return new ManifestEntry(path, metadata, content);
+    }
+
+    private static PageDigests pages(ByteBuffer in) {
+        long sizeBytes = in.getLong();
+        int runCount = in.getInt();
+        if (runCount < 0 || runCount > in.remaining() / PageDigests.RUN_BYTES) {
+            throw new IllegalArgumentException("a file has the invalid run count " + runCount);
+        }
+        ByteBuffer runs = in.slice(in.position(), runCount * PageDigests.RUN_BYTES);
+        return new PageDigests(sizeBytes, runs, in.position(in.position() + runs.limit()).slice());
     }
 
     private static ImmutableSortedMap<String, String> attributes(ByteBuffer in) {

@@ -36,7 +36,7 @@ public final class ManifestReader implements AutoCloseable {
     static final int VERSION = 1;
 
     private static final long MAX_ENTRY_BYTES =
-            (long) GenerationLimits.MAX_PAGES * PageDigest.BYTES
+            (long) GenerationLimits.MAX_PAGES * (PageDigest.BYTES + PageDigests.RUN_BYTES)
                     + 2L * GenerationLimits.MAX_ATTRIBUTE_BYTES;
 
     /** The size of the header without the group's name. */
@@ -45,13 +45,13 @@ public final class ManifestReader implements AutoCloseable {
     /** The fields at the start of a manifest. */
     record Header(
             GroupName group, GenerationId id, Instant snapshotTime, boolean applicationConsistent) {
-        GenerationManifest summary(long contentBytes, byte[] checksum) {
+        GenerationManifest summary(long pageCount, byte[] checksum) {
             return new GenerationManifest(
                     group,
                     id,
                     Instant.ofEpochMilli(snapshotTime.toEpochMilli()),
                     applicationConsistent,
-                    contentBytes,
+                    pageCount,
                     HexFormat.of().formatHex(checksum));
         }
     }
@@ -94,11 +94,10 @@ public final class ManifestReader implements AutoCloseable {
     static GenerationManifest summarize(Path file) throws IOException {
         byte[] checksum = verifyChecksum(file);
         try (ManifestReader reader = open(file)) {
-            long contentBytes = 0;
             while (reader.next()) {
-                contentBytes += reader.pages().sizeBytes();
+                // The reader checks and counts each entry.
             }
-            return Objects.requireNonNull(reader.header).summary(contentBytes, checksum);
+            return Objects.requireNonNull(reader.header).summary(reader.pageCount, checksum);
         }
     }
 

@@ -20,7 +20,6 @@ final class ManifestWriter implements AutoCloseable {
     private long writtenBytes;
     private long entryCount;
     private long pageCount;
-    private long contentBytes;
 
     /** Opens an existing, empty file. */
     ManifestWriter(Path path) throws IOException {
@@ -41,7 +40,7 @@ final class ManifestWriter implements AutoCloseable {
         writtenBytes = out.size();
     }
 
-    /** Checks that a further file of this size is within the limits, before it is read. */
+    /** Checks that a further file with this much data is within the limits, before it is read. */
     void checkRoomFor(long sizeBytes) throws IOException {
         GenerationLimits.checkSize(entryCount + 1, pageCount + PageDigests.pageCount(sizeBytes));
     }
@@ -50,51 +49,18 @@ final class ManifestWriter implements AutoCloseable {
         write(ByteBuffer.wrap(ManifestEntryCodec.encode(entry)), entry.pages());
     }
 
-    /**
-     * Appends the entry of an empty file as that of a file of {@code sizeBytes}, and returns the
-     * offset of its end. The digests are a hole until {@link #replaceDigests}, which spares the
-     * pause writing 2 MiB for each GiB.
-     */
-    long writeWithoutDigests(ManifestEntry emptyFile, long sizeBytes) throws IOException {
-        byte[] encoded = ManifestEntryCodec.encode(emptyFile);
-        int length =
-                Math.toIntExact(
-                        encoded.length + PageDigests.pageCount(sizeBytes) * PageDigest.BYTES);
-        // An entry starts with its length, and that of an empty file ends with its size.
-        ByteBuffer.wrap(encoded).putInt(0, length).putLong(encoded.length - Long.BYTES, sizeBytes);
-        count(length, sizeBytes);
-        out.write(encoded);
-        out.flush();
-        file.position(writtenBytes);
-        return writtenBytes;
-    }
-
     /** Appends the entry at which a reader stands. */
     void copy(ManifestReader reader) throws IOException {
         write(reader.encodedEntry(), reader.pages());
     }
 
     private void write(ByteBuffer encoded, PageDigests pages) throws IOException {
-        count(encoded.limit(), pages.sizeBytes());
-        out.write(encoded.array(), encoded.arrayOffset(), encoded.limit());
-    }
-
-    private void count(int entryBytes, long sizeBytes) throws IOException {
-        checkRoomFor(sizeBytes);
         entryCount++;
-        pageCount += PageDigests.pageCount(sizeBytes);
-        contentBytes += sizeBytes;
-        writtenBytes += entryBytes;
+        pageCount += pages.count();
+        GenerationLimits.checkSize(entryCount, pageCount);
+        writtenBytes += encoded.limit();
         ManifestReader.checkFileSize(writtenBytes + Integer.BYTES + PageDigest.BYTES);
-    }
-
-    /** Replaces the digests of the entry that ends at {@code end} with as many others. */
-    void replaceDigests(long end, PageDigests pages) throws IOException {
-        out.flush();
-        ByteBuffer digests = pages.digests().duplicate();
-        while (digests.hasRemaining()) {
-            file.write(digests, end - digests.remaining());
-        }
+        out.write(encoded.array(), encoded.arrayOffset(), encoded.limit());
     }
 
     /** Ends the entries. The file can then be read, but has no checksum. */
@@ -108,7 +74,7 @@ final class ManifestWriter implements AutoCloseable {
         byte[] checksum = ManifestReader.checksum(file, file.size());
         out.write(checksum);
         out.flush();
-        return header.summary(contentBytes, checksum);
+        return header.summary(pageCount, checksum);
     }
 
     @Override

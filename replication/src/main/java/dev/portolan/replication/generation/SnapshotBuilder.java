@@ -4,7 +4,9 @@ import dev.portolan.model.volume.GroupName;
 import dev.portolan.replication.pages.PageStore;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -45,7 +47,7 @@ final class SnapshotBuilder {
                 var digester = new FileDigester(pages)) {
             if (pause instanceof WritePause.Copied) {
                 var unstamped = new Base(newest.manifestFile(), new ChangeStamps());
-                return finalPass(digester, unstamped, staged.manifestFile(), pause);
+                return finalPass(digester, unstamped, staged, pause);
             }
             Base base = newest;
             for (int pass = 0; pass < MAX_PRE_COPIES; pass++) {
@@ -57,7 +59,7 @@ final class SnapshotBuilder {
                 // The pause must not wait for the disk to absorb the pre-copy.
                 pages.sync();
             }
-            return finalPass(digester, base, staged.manifestFile(), pause);
+            return finalPass(digester, base, staged, pause);
         }
     }
 
@@ -74,10 +76,11 @@ final class SnapshotBuilder {
         }
     }
 
-    private Snapshot finalPass(FileDigester digester, Base base, Path file, WritePause pause)
+    private Snapshot finalPass(
+            FileDigester digester, Base base, StagedGeneration staged, WritePause pause)
             throws IOException {
         try (ManifestReader previous = ManifestReader.open(base.manifestFile());
-                var manifest = new ManifestWriter(file);
+                var manifest = new ManifestWriter(staged.manifestFile());
                 var clones = new FileClones()) {
             ManifestReader.Header header;
             ChangeStamps stamps;
@@ -92,9 +95,31 @@ final class SnapshotBuilder {
                         new VolumeScanner(digester, previous, base.stamps(), manifest, busy, clones)
                                 .scan(volumes);
             }
-            clones.complete(digester, manifest);
             manifest.endEntries();
-            return new Snapshot(manifest.finish(header), stamps);
+            return new Snapshot(
+                    clones.isEmpty()
+                            ? manifest.finish(header)
+                            : withClones(digester, clones, staged, header),
+                    stamps);
+        }
+    }
+
+    /** Replaces the staged manifest with one that has the pages of the cloned files. */
+    private static GenerationManifest withClones(
+            FileDigester digester,
+            FileClones clones,
+            StagedGeneration staged,
+            ManifestReader.Header header)
+            throws IOException {
+        Path completed = staged.createScratchFile();
+        try (ManifestReader draft = ManifestReader.open(staged.manifestFile());
+                var manifest = new ManifestWriter(completed)) {
+            manifest.writeHeader(header);
+            clones.complete(digester, draft, manifest);
+            manifest.endEntries();
+            GenerationManifest summary = manifest.finish(header);
+            Files.move(completed, staged.manifestFile(), StandardCopyOption.ATOMIC_MOVE);
+            return summary;
         }
     }
 }

@@ -87,7 +87,7 @@ final class StoreMaintenance {
                     if (!check.isIntact(file.digest(page), file.length(page))) {
                         throw new DamagedGenerationException(
                                 "page "
-                                        + page
+                                        + file.pageNumber(page)
                                         + " of "
                                         + reader.path()
                                         + " is missing or does not match its digest");

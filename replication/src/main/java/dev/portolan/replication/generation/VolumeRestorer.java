@@ -34,11 +34,13 @@ final class VolumeRestorer implements AutoCloseable {
     private record Unfinished(OpenDirectory directory, FileMetadata metadata) {}
 
     private final PageReader pages;
+    private final boolean skipOwners;
     private final Deque<Unfinished> parents = new ArrayDeque<>();
     private final ParallelFsync syncer = new ParallelFsync();
     private boolean exporting;
 
-    VolumeRestorer(PageReader pages) {
+    VolumeRestorer(PageReader pages, boolean skipOwners) {
+        this.skipOwners = skipOwners;
         this.pages = pages;
     }
 
@@ -233,13 +235,15 @@ final class VolumeRestorer implements AutoCloseable {
     }
 
     private void writePages(OpenFile file, PageDigests digests, boolean sparse) throws IOException {
-        for (int page = 0; page < digests.count(); page++) {
-            PageDigest digest = digests.digest(page);
-            if (sparse && digest.isZeros()) {
-                continue;
+        long nextPage = 0;
+        for (int index = 0; index < digests.count(); index++) {
+            long page = digests.pageNumber(index);
+            if (!sparse) {
+                writeZeros(file, digests, nextPage, page);
             }
+            nextPage = page + 1;
             ByteBuffer bytes =
-                    pages.read(digest, digests.length(page))
+                    pages.read(digests.digest(index), digests.length(index))
                             .orElseThrow(() ->
                                     new DamagedGenerationException(
                                             "a page of " + file + " is lost"));
@@ -247,9 +251,19 @@ final class VolumeRestorer implements AutoCloseable {
             for (int start = 0; start < bytes.limit(); start += step) {
                 ByteBuffer block = bytes.slice(start, Math.min(step, bytes.limit() - start));
                 if (!sparse || !PageDigest.hasOnlyZeros(block)) {
-                    file.write(block, PageDigests.offset(page) + start);
+                    file.write(block, page * PageDigest.PAGE_BYTES + start);
                 }
             }
+        }
+        if (!sparse) {
+            writeZeros(file, digests, nextPage, PageDigests.pageCount(digests.sizeBytes()));
+        }
+    }
+
+    private static void writeZeros(OpenFile file, PageDigests digests, long firstPage, long endPage)
+            throws IOException {
+        for (long page = firstPage; page < endPage; page++) {
+            file.write(PageDigest.zeros(digests.lengthOfPage(page)), page * PageDigest.PAGE_BYTES);
         }
     }
 
@@ -277,7 +291,7 @@ final class VolumeRestorer implements AutoCloseable {
         if (exporting) {
             metadata.applyUnprivilegedTo(inode);
         } else {
-            metadata.applyTo(inode);
+            metadata.applyTo(inode, skipOwners);
         }
     }
 

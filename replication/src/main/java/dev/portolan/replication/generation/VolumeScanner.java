@@ -204,18 +204,14 @@ final class VolumeScanner {
             FileStatus status)
             throws IOException {
         long sizeBytes = status.sizeBytes();
-        manifest.checkRoomFor(sizeBytes);
+        manifest.checkRoomFor(Math.min(sizeBytes, status.allocatedBytes()));
         boolean sparse = status.allocatedBytes() < sizeBytes;
         PageDigests before = previousPages(path);
         OpenFile clone =
                 (clones != null && isWorthCloning(status)) ? clones.tryClone(parent, file) : null;
         if (clones != null && clone != null) {
-            ordinal++;
-            long entryEnd =
-                    manifest.writeWithoutDigests(
-                            new ManifestEntry(path, metadata, new Data(PageDigests.EMPTY, sparse)),
-                            sizeBytes);
-            clones.defer(new FileClones.Pending(clone, sizeBytes, sparse, entryEnd, before));
+            clones.defer(new FileClones.Pending(clone, sizeBytes, sparse, ordinal, before));
+            write(new ManifestEntry(path, metadata, new Data(PageDigests.EMPTY, sparse)));
         } else {
             write(
                     new ManifestEntry(

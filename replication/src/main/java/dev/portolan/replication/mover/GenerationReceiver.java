@@ -171,11 +171,11 @@ public final class GenerationReceiver implements AutoCloseable {
                                         channel, new KeepAlive(channel, timeout), hello, admitted)
                                 .run();
                 LOG.info(
-                        "event=generation-stored group={} id={} from={} bytes={}",
+                        "event=generation-stored group={} id={} from={} pages={}",
                         hello.group(),
                         manifest.id(),
                         hello.sender(),
-                        manifest.contentBytes());
+                        manifest.pageCount());
             }
         }
     }

@@ -92,9 +92,7 @@ final class IncomingTransfer {
     }
 
     private void checkAnnounced(GenerationManifest manifest) throws TransferRefusedException {
-        if (!manifest.id().equals(hello.generation())
-                || !manifest.group().equals(hello.group())
-                || !manifest.id().epoch().equals(hello.epoch())) {
+        if (!manifest.id().equals(hello.generation()) || !manifest.group().equals(hello.group())) {
             throw new TransferRefusedException(
                     "the sender announced "
                             + hello.generation()
@@ -144,7 +142,7 @@ final class IncomingTransfer {
                 throw new TransferRefusedException(
                         baseIsIntact ? FrameType.MISMATCH : FrameType.REFUSED,
                         "page "
-                                + page.index()
+                                + page.number()
                                 + " of "
                                 + page.path()
                                 + " does not match its digest");

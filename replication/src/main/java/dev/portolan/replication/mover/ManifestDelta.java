@@ -73,12 +73,19 @@ final class ManifestDelta {
             long baseDigestsStart =
                     base.entryOffset() + base.encodedEntry().limit() - basePages.digests().limit();
             int literalStart = 0;
-            for (int page = 0; page < Math.min(pages.count(), basePages.count()); page++) {
-                if (pages.digest(page).equals(basePages.digest(page))) {
-                    int position = page * PageDigest.BYTES;
-                    literal(bytes.slice(literalStart, digestsStart + position - literalStart));
-                    copy(baseDigestsStart + position, PageDigest.BYTES);
-                    literalStart = digestsStart + position + PageDigest.BYTES;
+            if (pages.runs().equals(basePages.runs())) {
+                int runsBytes = pages.runs().limit();
+                literal(bytes.slice(0, digestsStart - runsBytes));
+                copy(baseDigestsStart - runsBytes, runsBytes);
+                literalStart = digestsStart;
+            }
+            for (int index = 0; index < pages.count(); index++) {
+                int baseIndex = basePages.indexOf(pages.pageNumber(index));
+                if (baseIndex >= 0 && pages.digest(index).equals(basePages.digest(baseIndex))) {
+                    int position = digestsStart + index * PageDigest.BYTES;
+                    literal(bytes.slice(literalStart, position - literalStart));
+                    copy(baseDigestsStart + (long) baseIndex * PageDigest.BYTES, PageDigest.BYTES);
+                    literalStart = position + PageDigest.BYTES;
                 }
             }
             literal(bytes.position(literalStart));

@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * A forward cursor over the pages of a manifest, numbered from zero across all its files. Both
- * sides of a transfer use it, so a page needs no address on the wire. Not thread-safe.
+ * A forward cursor over the listed pages of a manifest, numbered from zero across all its files.
+ * Both sides of a transfer use it, so a page needs no address on the wire. Not thread-safe.
  */
 final class PageCursor implements AutoCloseable {
     /**
@@ -21,7 +21,7 @@ final class PageCursor implements AutoCloseable {
      */
     record Page(
             EntryPath path,
-            int index,
+            long number,
             PageDigest digest,
             int length,
             PageDigest base,
@@ -56,15 +56,18 @@ final class PageCursor implements AutoCloseable {
         }
         int index = number - start;
         PageDigests pages = entries.pages();
-        boolean hasBase =
-                baseEntries.advanceTo(entries.path()) && index < baseEntries.pages().count();
+        long pageNumber = pages.pageNumber(index);
+        int baseIndex =
+                baseEntries.advanceTo(entries.path())
+                        ? baseEntries.pages().indexOf(pageNumber)
+                        : -1;
         return new Page(
                 entries.path(),
-                index,
+                pageNumber,
                 pages.digest(index),
                 pages.length(index),
-                hasBase ? baseEntries.pages().digest(index) : PageDigest.ZEROS,
-                hasBase ? baseEntries.pages().length(index) : 0);
+                baseIndex < 0 ? PageDigest.ZEROS : baseEntries.pages().digest(baseIndex),
+                baseIndex < 0 ? 0 : baseEntries.pages().length(baseIndex));
     }
 
     @Override

@@ -33,7 +33,7 @@ final class PagePatch {
                         .orElseThrow(() ->
                                 new IOException(
                                         "page "
-                                                + page.index()
+                                                + page.number()
                                                 + " of "
                                                 + page.path()
                                                 + " is lost on this member"));
@@ -65,7 +65,7 @@ final class PagePatch {
         if (!loadBase(page)) {
             throw new TransferRefusedException(
                     "the base of page "
-                            + page.index()
+                            + page.number()
                             + " of "
                             + page.path()
                             + " is lost on the receiver");

@@ -17,7 +17,8 @@ import java.io.IOException;
  * (generation) that it offers.
  *
  * @param epoch the fencing token under which the sender claims to be the volumes' writer; the
- *     receiver rejects any but its current one
+ *     receiver rejects any but its current one. {@link Epoch#NONE} marks a generation for a
+ *     Restore.
  */
 public record TransferHello(
         GroupName group, Epoch epoch, ClusterName sender, GenerationId generation) {

@@ -22,12 +22,14 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class NodeClaimMounts implements ClaimMounts {
     private record Mount(PodCgroup pod, String claim) {}
 
+    private record Volume(String uid, Path directory) {}
+
     private final NodeApi api;
     private final NodeFiles node;
     private final LocalPods pods;
 
     /** Lets snapshots go on while the API server is down. A pod's claims cannot be rebound. */
-    private final Map<Mount, Path> resolved = new ConcurrentHashMap<>();
+    private final Map<Mount, Volume> resolved = new ConcurrentHashMap<>();
 
     public NodeClaimMounts(NodeApi api, NodeFiles node, LocalPods pods) {
         this.api = api;
@@ -37,22 +39,31 @@ public final class NodeClaimMounts implements ClaimMounts {
 
     @Override
     public Optional<Path> directory(Namespace namespace, String claim) {
+        return mounted(namespace, claim).map(Volume::directory);
+    }
+
+    @Override
+    public Optional<String> volumeUid(Namespace namespace, String claim) {
+        return mounted(namespace, claim).map(Volume::uid);
+    }
+
+    private Optional<Volume> mounted(Namespace namespace, String claim) {
         resolved.keySet().removeIf(mount -> !mount.pod().exists());
         return pods.using(namespace, List.of(claim)).stream()
                 .filter(pod -> pod.hasProcesses() && !pod.isTerminating())
                 .findFirst()
                 .map(pod -> {
                     var mount = new Mount(pod.cgroup().orElseThrow(), claim);
-                    Path directory = resolved.get(mount);
-                    if (directory == null) {
-                        directory = resolve(pod.object(), claim);
-                        resolved.put(mount, directory);
+                    Volume volume = resolved.get(mount);
+                    if (volume == null) {
+                        volume = resolve(pod.object(), claim);
+                        resolved.put(mount, volume);
                     }
-                    return directory;
+                    return volume;
                 });
     }
 
-    private Path resolve(Document pod, String claim) {
+    private Volume resolve(Document pod, String claim) {
         Document claimObject =
                 require(new ResourceKey(ResourceType.VOLUME_CLAIMS, pod.namespace(), claim));
         String name = claimObject.text("spec", "volumeName");
@@ -67,6 +78,10 @@ public final class NodeClaimMounts implements ClaimMounts {
                         .orElseThrow(() ->
                                 new ReplicationException(
                                         "claim " + claim + " is not bound to a volume"));
+        return new Volume(volume.uid(), locate(pod, claim, name, volume));
+    }
+
+    private Path locate(Document pod, String claim, String name, Document volume) {
         boolean isBlock = volume.text("spec", "volumeMode").equals("Block");
         if (volume.has("spec", "hostPath")) {
             return node.resolve(volume.text("spec", "hostPath", "path"));

@@ -77,7 +77,9 @@ public final class Watchdog {
         ensureRunning();
         var content = new StringBuilder().append(deadline.toMillis()).append('\n');
         pods.forEach(pod -> content.append(node.onNode(pod.directory())).append('\n'));
-        Path draft = Files.writeString(file(group, ".draft"), content);
+        // During an upgrade, two agents arm the same group.
+        Path draft =
+                Files.writeString(file(group, ".draft-" + ProcessHandle.current().pid()), content);
         Files.move(draft, file(group, ".lease"), StandardCopyOption.ATOMIC_MOVE);
     }
 

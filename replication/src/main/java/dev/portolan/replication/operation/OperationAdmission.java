@@ -3,6 +3,7 @@ package dev.portolan.replication.operation;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.CsiAddons;
 import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.Obstacle;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.VolumeGroup;
@@ -150,6 +151,19 @@ final class OperationAdmission {
             return reject(
                     "Busy",
                     "the primary is not writable, so it cannot hand over: " + status.reason());
+        }
+        for (ClusterName member : List.of(primary, target)) {
+            Optional<Obstacle> obstacle = group.obstacleOn(member);
+            if (obstacle.isPresent()) {
+                return reject(
+                        obstacle.get().reason().name(),
+                        "on "
+                                + member
+                                + ", "
+                                + obstacle.get().message()
+                                + "; the application keeps running on "
+                                + primary);
+            }
         }
         if (view.lacksVolumeApi(target)) {
             return reject("InvalidTarget", target + " has no volume agent; join it with --volumes");

@@ -2,6 +2,7 @@ package dev.portolan.replication.operation;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.Obstacle;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.RecoveryOperation;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Decides the status of an application's unfinished RecoveryOperations. At most one runs at a time.
@@ -177,10 +179,25 @@ public final class OperationDecider {
         if (application.recovery().isPresent()) {
             return status.running("HandingOver", application.reason(), now);
         }
+        ClusterName target = status.target().orElseThrow();
+        for (ClusterName member :
+                Stream.concat(application.primary().stream(), Stream.of(target)).toList()) {
+            Optional<Obstacle> obstacle = view.obstacleOn(member);
+            if (obstacle.isPresent()) {
+                return status.failed(
+                        obstacle.get().reason().name(),
+                        "on "
+                                + member
+                                + ", "
+                                + obstacle.get().message()
+                                + "; the application was not moved",
+                        now);
+            }
+        }
         return status.running(
                 "Seeding",
                 "waiting until "
-                        + status.target().orElseThrow()
+                        + target
                         + " holds a copy that meets the RPO; the application keeps running",
                 now);
     }

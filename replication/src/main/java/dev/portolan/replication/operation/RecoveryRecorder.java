@@ -11,6 +11,7 @@ import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.replication.recovery.GrantCause;
 import dev.portolan.replication.recovery.GroupDecision;
+import dev.portolan.replication.recovery.MoveReversal;
 import dev.portolan.replication.recovery.ProtectionPhase;
 import dev.portolan.replication.recovery.RecoveryContext;
 import dev.portolan.replication.recovery.ReplicationEffect;
@@ -48,7 +49,7 @@ public final class RecoveryRecorder {
             boolean newEpoch = !status.epoch().equals(before.epoch());
             Instant now = context.now().wall();
             Optional<Recovery> completed =
-                    recovery.filter(_ -> newEpoch)
+                    recovery.filter(move -> newEpoch || RestoreRecord.wasGranted(move, decisions))
                             .flatMap(move -> RestoreRecord.completed(move, decisions, now))
                             .or(() ->
                                     before.recovery()
@@ -92,7 +93,8 @@ public final class RecoveryRecorder {
 
     /**
      * Returns the preferred member while automatic failback to it is suspended. An operation that
-     * moves the primary elsewhere suspends it, until the primary is back or the preference changes.
+     * moves the primary elsewhere suspends it, as does a failback that had to turn back, until the
+     * primary is back or the preference changes.
      */
     private static Optional<ClusterName> failbackSuspended(ApplicationView view) {
         ProtectedApplication application = view.application();
@@ -107,6 +109,7 @@ public final class RecoveryRecorder {
                 .preferredMember()
                 .filter(member ->
                         movedByOperation
+                                || MoveReversal.hasLeft(view, member)
                                 || application
                                         .status()
                                         .failbackSuspended()
@@ -143,7 +146,7 @@ public final class RecoveryRecorder {
         }
         Optional<RestorePoint> point = RollbackGrant.pointOf(raise.reason());
         if (point.isPresent()) {
-            return recovery.or(() -> RestoreRecord.started(context))
+            return recovery.or(() -> Optional.of(RestoreRecord.started(raise.primary(), context)))
                     .map(move ->
                             move.granted(
                                             raise.primary(),
@@ -208,15 +211,19 @@ public final class RecoveryRecorder {
 
     /** Returns the member on which all groups are writable, unless one of them is about to move. */
     static Optional<ClusterName> settledPrimary(List<GroupDecision> decisions) {
+        return commonPrimary(decisions)
+                .filter(_ -> decisions.stream().allMatch(RecoveryRecorder::isSettled));
+    }
+
+    /** Returns the member to which all groups are granted. */
+    static Optional<ClusterName> commonPrimary(List<GroupDecision> decisions) {
         List<ClusterName> primaries =
                 decisions.stream()
                         .flatMap(decision -> decision.grant().stream())
                         .map(Grant::primary)
                         .distinct()
                         .toList();
-        return primaries.size() == 1 && decisions.stream().allMatch(RecoveryRecorder::isSettled)
-                ? Optional.of(primaries.getFirst())
-                : Optional.empty();
+        return primaries.size() == 1 ? Optional.of(primaries.getFirst()) : Optional.empty();
     }
 
     static boolean isSettled(GroupDecision decision) {

@@ -3,11 +3,14 @@ package dev.portolan.replication.operation;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.Obstacle;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.recovery.GroupDecision;
+import dev.portolan.replication.recovery.ProtectionPhase;
 import dev.portolan.replication.recovery.RecoveryContext;
 import dev.portolan.replication.recovery.RollbackDecider;
 import dev.portolan.replication.view.ApplicationView;
@@ -37,11 +40,30 @@ final class RestoreProgress {
                     now);
         }
         Optional<ClusterName> primary =
-                RecoveryRecorder.settledPrimary(decisions).filter(view::isReady);
+                RecoveryRecorder.commonPrimary(decisions)
+                        .filter(view::isReady)
+                        .filter(_ ->
+                                decisions.stream()
+                                        .allMatch(decision ->
+                                                RecoveryRecorder.isSettled(decision)
+                                                        || decision.phase()
+                                                                == ProtectionPhase.VolumeLost));
         if (primary.isEmpty()) {
             return pending.failed(
                     "Busy",
                     "a restore needs a writable primary: " + view.application().status().reason(),
+                    now);
+        }
+        Optional<Obstacle> obstacle =
+                view.obstacleOn(primary.get()).filter(found -> !found.meansVolumeLost());
+        if (obstacle.isPresent()) {
+            return pending.failed(
+                    obstacle.get().reason().name(),
+                    "on "
+                            + primary.get()
+                            + ", "
+                            + obstacle.get().message()
+                            + "; a restore could not save the current content first",
                     now);
         }
         if (spec.target().isPresent() && !spec.target().equals(primary)) {
@@ -54,7 +76,9 @@ final class RestoreProgress {
             return RecoveryOperation.Status.restoring(
                     primary.get(),
                     view.grantedEpochs(),
-                    spec.restore().orElseThrow().resolve(view.restorePoints()),
+                    spec.restore()
+                            .orElseThrow()
+                            .resolve(view.restorePoints(spec.restore().orElseThrow())),
                     now);
         } catch (IllegalArgumentException e) {
             return pending.failed("NoRestorePoint", String.valueOf(e.getMessage()), now);
@@ -125,15 +149,13 @@ final class RestoreProgress {
         String problem = "";
         for (GroupView group : pending) {
             VolumeGroup volumeGroup = group.volumeGroups().get(primary);
-            Generation chosen =
-                    RollbackDecider.pendingPoint(view, group.grant().orElseThrow())
-                            .orElseThrow()
-                            .generation();
-            if (volumeGroup != null && !volumeGroup.status().retained().holds(chosen)) {
+            RestorePoint chosen =
+                    RollbackDecider.pendingPoint(view, group.grant().orElseThrow()).orElseThrow();
+            if (volumeGroup != null && !isAvailable(view, group, chosen)) {
                 return status.failed(
                         "RestorePointLost",
                         "generation %s of group %s is damaged, has other claims than the workload, or was deleted by retention; choose another restore point"
-                                .formatted(chosen, group.name().group()),
+                                .formatted(chosen.generation(), group.name().group()),
                         now);
             }
             if (volumeGroup != null && !volumeGroup.status().message().isEmpty()) {
@@ -145,9 +167,31 @@ final class RestoreProgress {
                 : status.running(
                         "Verifying",
                         primary
-                                + " is checking the restore point; the application keeps running"
+                                + " is fetching and checking the restore point; the application"
+                                + " keeps running"
                                 + problem,
                         now);
+    }
+
+    /** Returns true if the primary has the point, or its source still offers it. */
+    private static boolean isAvailable(ApplicationView view, GroupView group, RestorePoint point) {
+        return group.primaryStatus().orElseThrow().retained().points().contains(point)
+                || point.source()
+                        .filter(source ->
+                                view.isReady(source.member())
+                                        && isOffered(view, group, source, point.generation()))
+                        .isPresent();
+    }
+
+    private static boolean isOffered(
+            ApplicationView view,
+            GroupView group,
+            RestorePoint.Source source,
+            Generation generation) {
+        VolumeGroup replica = group.volumeGroups().get(source.member());
+        return source.copy().isEmpty()
+                ? (replica == null || replica.status().retained().holds(generation))
+                : view.retained().stream().anyMatch(copy -> copy.name().equals(source.copy()));
     }
 
     private static boolean isReplicated(GroupView group) {

@@ -1,5 +1,6 @@
 package dev.portolan.replication.operation;
 
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Recovery;
@@ -28,12 +29,25 @@ final class RestoreRecord {
                 .runningOperation()
                 .filter(operation -> operation.spec().restore().isPresent())
                 .flatMap(operation -> operation.status().target())
-                .map(primary ->
-                        Recovery.started(
-                                RecoveryOperation.Type.Restore,
-                                primary,
-                                primary,
-                                context.now().wall()));
+                .map(primary -> started(primary, context));
+    }
+
+    static Recovery started(ClusterName primary, RecoveryContext context) {
+        return Recovery.started(
+                RecoveryOperation.Type.Restore, primary, primary, context.now().wall());
+    }
+
+    /**
+     * Returns true if a group has the rollback grant that a record describes. Other groups may be
+     * in later epochs.
+     */
+    static boolean wasGranted(Recovery record, List<GroupDecision> decisions) {
+        return record.type() == RecoveryOperation.Type.Restore
+                && decisions.stream()
+                        .flatMap(decision -> decision.grant().stream())
+                        .filter(grant -> grant.epoch().equals(record.epoch()))
+                        .flatMap(grant -> RollbackGrant.pointOf(grant.reason()).stream())
+                        .anyMatch(point -> point.generation().equals(record.generation()));
     }
 
     /**
@@ -45,6 +59,9 @@ final class RestoreRecord {
         return decisions.stream()
                 .flatMap(decision -> decision.grant().stream())
                 .filter(grant -> RollbackGrant.pointOf(grant.reason()).isPresent())
+                // A group that was not rolled back now may still have the grant of an earlier
+                // Restore.
+                .filter(grant -> record.lostAfter().filter(point(grant).time()::isBefore).isEmpty())
                 .min(Comparator.comparing(grant -> point(grant).time()))
                 .map(grant ->
                         Recovery.started(

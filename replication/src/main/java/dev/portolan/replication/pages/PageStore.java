@@ -1,5 +1,6 @@
 package dev.portolan.replication.pages;
 
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.replication.pages.PageIndex.Location;
 
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,8 @@ public final class PageStore {
     private static final int MAX_PACKS_IN_FLIGHT = 4;
 
     private final Path directory;
+    private final PageBudget budget;
+    private final Namespace namespace;
 
     // All guarded by this.
     private final Set<Pack> packs = new LinkedHashSet<>();
@@ -44,20 +47,25 @@ public final class PageStore {
     private long lastPackNumber;
     private long addedBytes;
     private long lossCount;
+    private long budgetedPages;
+    private boolean closed;
 
-    private PageStore(Path directory) {
+    private PageStore(Path directory, PageBudget budget, Namespace namespace) {
+        this.budget = budget;
+        this.namespace = namespace;
         this.directory = directory;
     }
 
     /** Opens an existing directory. Deletes unsealed packs, and those with a damaged table. */
-    public static PageStore open(Path directory) throws IOException {
-        var store = new PageStore(directory);
+    public static PageStore open(Path directory, PageBudget budget, Namespace namespace)
+            throws IOException {
+        var store = new PageStore(directory, budget, namespace);
         try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.sorted().toList()) {
                 store.recover(file);
             }
         }
-        store.index.rebuild(store.packs);
+        store.rebuildIndex();
         // A process that was killed may have left renames that are not durable yet.
         store.syncDirectory();
         return store;
@@ -79,6 +87,30 @@ public final class PageStore {
         }
     }
 
+    private synchronized void rebuildIndex() {
+        index.rebuild(packs);
+        charge(packs.stream().mapToLong(Pack::count).sum());
+    }
+
+    private void charge(long pages) {
+        if (!closed) {
+            budget.add(namespace, pages - budgetedPages);
+            budgetedPages = pages;
+        }
+    }
+
+    /** Makes the pages durable and returns their budget. Do not use the store afterwards. */
+    public void close() throws IOException {
+        try {
+            sync();
+        } finally {
+            synchronized (this) {
+                charge(0);
+                closed = true;
+            }
+        }
+    }
+
     public synchronized boolean contains(PageDigest digest) {
         return digest.isZeros() || index.find(digest) != null;
     }
@@ -86,6 +118,7 @@ public final class PageStore {
     /** Stores a page unless it is present. Does not consume the buffer, or check the digest. */
     public synchronized void add(PageDigest digest, ByteBuffer page) throws IOException {
         if (!contains(digest)) {
+            budget.checkRoom(namespace);
             append(digest, page);
             addedBytes += page.remaining();
         }
@@ -104,6 +137,7 @@ public final class PageStore {
         }
         try {
             index.put(writer.pack(), writer.append(digest, page));
+            charge(budgetedPages + 1);
         } catch (IOException e) {
             throw abandon(writer, e);
         }
@@ -158,7 +192,7 @@ public final class PageStore {
         }
         unsynced.remove(writer);
         packs.remove(writer.pack());
-        index.rebuild(packs);
+        rebuildIndex();
         lossCount++;
         try {
             writer.abandon();
@@ -172,6 +206,10 @@ public final class PageStore {
         try (FileChannel channel = FileChannel.open(directory)) {
             channel.force(true);
         }
+    }
+
+    public synchronized long storedBytes() {
+        return packs.stream().mapToLong(Pack::dataBytes).sum();
     }
 
     public PageReader reader() {
@@ -238,7 +276,7 @@ public final class PageStore {
         }
         synchronized (this) {
             obsolete.forEach(packs::remove);
-            index.rebuild(packs);
+            rebuildIndex();
         }
         for (Pack pack : obsolete) {
             pack.delete();

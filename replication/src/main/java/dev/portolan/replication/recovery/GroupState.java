@@ -4,14 +4,18 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.Obstacle;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.recovery.GroupDecision.WaitTimers;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 
 /**
  * The state of one volume group under its current grant. This is the input of the recovery
@@ -65,6 +69,23 @@ record GroupState(RecoveryContext context, GroupView group, Grant grant, WaitTim
                 .flatMap(volumeGroup -> volumeGroup.status().stepDown())
                 .filter(stepDown -> stepDown.epoch().equals(grant.epoch()))
                 .map(VolumeGroup.StepDown::generation);
+    }
+
+    /**
+     * Returns the highest number of the current history that a member reports, and at least the
+     * floor.
+     */
+    Generation newestGeneration() {
+        return group.volumeGroups().values().stream()
+                .map(VolumeGroup::status)
+                .filter(status -> GenerationLineage.contains(grant, status))
+                .map(VolumeGroupStatus::generation)
+                .reduce(grant.floor(), BinaryOperator.maxBy(Comparator.naturalOrder()));
+    }
+
+    /** Returns the primary's report that it no longer has the volume that it wrote. */
+    Optional<Obstacle> lostVolume() {
+        return group.obstacleOn(grant.primary()).filter(Obstacle::meansVolumeLost);
     }
 
     /**

@@ -103,9 +103,7 @@ final class LeaseTermsPlanner {
                         .filter(status -> status.witnessPort() > 0)
                         .map(status ->
                                 new Target(
-                                        replica,
-                                        VolumeGroupSpecs.receiverAddress(member, status),
-                                        status.witnessPort()))
+                                        replica, status.agentAddress(member), status.witnessPort()))
                         .or(() ->
                                 previous.stream()
                                         .filter(target -> target.member().equals(replica))

@@ -4,10 +4,10 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.volume.EpochStore.Grant;
-import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.RecoveryOperation;
-import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationOptions;
+import dev.portolan.replication.view.ApplicationView;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +42,9 @@ final class PlannedMoveDecider {
                                         state.context(), move.target(), options.failbackDelay()))
                 .filter(move ->
                         groupsToMove(state, move)
-                                .allMatch(group -> isUpToDate(group, move.target())))
+                                .allMatch(group ->
+                                        isUpToDate(group, move.target())
+                                                && obstacle(group, move.target()).isEmpty()))
                 .map(move -> {
                     String steps =
                             state.grant().primary()
@@ -64,6 +66,14 @@ final class PlannedMoveDecider {
         return RequestedMove.of(state.context().view())
                 .filter(RequestedMove::isPlanned)
                 .filter(move -> !move.target().equals(state.grant().primary()));
+    }
+
+    /**
+     * Returns a problem that would keep the source from handing over, or the target from starting.
+     */
+    private static Optional<String> obstacle(GroupState state, ClusterName target) {
+        return FailoverReadiness.problemOfPrimary(state)
+                .or(() -> FailoverReadiness.reportOf(state, target));
     }
 
     private static ProtectionPhase phaseOf(RequestedMove move) {
@@ -104,29 +114,47 @@ final class PlannedMoveDecider {
      * Continues, completes or aborts a move after the primary was asked to step down in the current
      * epoch.
      */
-    GroupDecision decide(GroupState observed, VolumeGroup volumeGroup, VolumeGroupSpecs specs) {
+    GroupDecision decide(GroupState observed, VolumeGroupSpecs specs) {
         Duration now = observed.context().now().uptime();
         GroupState state = observed.withTimers(observed.timers().markSteppingDown(now));
+        Optional<RequestedMove> back = MoveReversal.inProgress(state);
         Optional<RequestedMove> move =
-                plannedMove(state)
+                back.or(() -> plannedMove(state))
                         .filter(wanted -> state.context().view().isReady(wanted.target()));
-        Optional<GroupDecision> completed = move.flatMap(wanted -> tryComplete(state, wanted));
+        Optional<String> obstacle =
+                move.filter(_ -> back.isEmpty())
+                        .flatMap(wanted ->
+                                groupsToMove(state, wanted)
+                                        .flatMap(group ->
+                                                FailoverReadiness.reportOf(group, wanted.target())
+                                                        .or(() -> sourceFailure(group))
+                                                        .stream())
+                                        .findFirst());
+        Optional<GroupDecision> completed =
+                move.filter(_ -> obstacle.isEmpty())
+                        .flatMap(wanted -> tryComplete(state, wanted, back.isPresent()));
         if (completed.isPresent()) {
             return completed.get();
         }
-        Optional<GroupDecision> failover = FailoverDecider.decideIfPrimaryLost(state);
+        Duration waited = now.minus(state.timers().stepDownSince().orElseThrow());
+        Optional<GroupDecision> failover =
+                FailoverDecider.decideIfPrimaryLost(state)
+                        .filter(_ -> !MoveReversal.delaysFailover(state, waited));
         if (failover.isPresent()) {
             return failover.get();
         }
-        if (move.isEmpty()) {
-            return abort(
-                    state, volumeGroup, "the move was cancelled, or its target is no longer ready");
+        if (back.isPresent()) {
+            return awaitReversal(state, back.get().target(), specs);
         }
-        Duration waited = now.minus(state.timers().stepDownSince().orElseThrow());
+        if (obstacle.isPresent()) {
+            return abort(state, obstacle.get());
+        }
+        if (move.isEmpty()) {
+            return abort(state, "the move was cancelled, or its target is no longer ready");
+        }
         if (waited.compareTo(options.stepDownTimeout()) >= 0) {
             return abort(
                     state,
-                    volumeGroup,
                     "the final generation was not acknowledged within "
                             + options.stepDownTimeout().toSeconds()
                             + " s");
@@ -141,8 +169,38 @@ final class PlannedMoveDecider {
                 .prependEffects(effects);
     }
 
+    /**
+     * Waits for the way back, without a deadline: another epoch without a snapshot would leave the
+     * source's copy too old to fail over to. Only a person can give the source up.
+     */
+    private static GroupDecision awaitReversal(
+            GroupState state, ClusterName source, VolumeGroupSpecs specs) {
+        ApplicationView view = state.context().view();
+        ClusterName target = state.grant().primary();
+        if (MoveReversal.isRequested(view, target)) {
+            return abort(state, "a failover to it was requested");
+        }
+        GroupName group = state.group().name();
+        String wait =
+                view.isReady(source)
+                        ? "waiting for " + target + " to confirm that it has stopped"
+                        : "it is not ready; to try %s again, run: portolan dr failover %s -n %s --to %s"
+                                .formatted(target, group.application(), group.namespace(), target);
+        List<ReplicationEffect> effects = new ArrayList<>(specs.updateSecondaries());
+        specs.stepDownIfChanged().ifPresent(effects::add);
+        return state.fenced(ProtectionPhase.FailingBack, "returning to " + source + "; " + wait)
+                .prependEffects(effects);
+    }
+
+    /** Returns the reason why the source cannot take its final snapshot. */
+    private static Optional<String> sourceFailure(GroupState state) {
+        return FailoverReadiness.problemOfPrimary(state)
+                .filter(_ -> state.finalGeneration().isEmpty());
+    }
+
     /** Grants the next epoch to the target if it holds the final generation of every group. */
-    private static Optional<GroupDecision> tryComplete(GroupState state, RequestedMove move) {
+    private static Optional<GroupDecision> tryComplete(
+            GroupState state, RequestedMove move, boolean reversed) {
         ClusterName target = move.target();
         GrantCause cause =
                 move.type() == RecoveryOperation.Type.Relocate
@@ -154,13 +212,15 @@ final class PlannedMoveDecider {
                                 .allMatch(group -> holdsFinalGeneration(group, target)))
                 .map(finalGeneration -> {
                     String reason =
-                            cause.formatReason(
-                                    target
-                                            + " resumes from generation "
-                                            + finalGeneration
-                                            + ", the final snapshot of "
-                                            + state.grant().primary()
-                                            + "; nothing is lost");
+                            reversed
+                                    ? MoveReversal.reason(state)
+                                    : cause.formatReason(
+                                            target
+                                                    + " resumes from generation "
+                                                    + finalGeneration
+                                                    + ", the final snapshot of "
+                                                    + state.grant().primary()
+                                                    + "; nothing is lost");
                     return state.raiseEpoch(
                             target,
                             finalGeneration,
@@ -182,18 +242,15 @@ final class PlannedMoveDecider {
      * Grants the role to the same primary again. This needs a new epoch, because a member that
      * stepped down never writes in the old one again.
      */
-    static GroupDecision abort(GroupState state, VolumeGroup volumeGroup, String detail) {
+    static GroupDecision abort(GroupState state, String detail) {
         Grant grant = state.grant();
-        Generation floor =
-                GenerationLineage.contains(grant, volumeGroup.status())
-                        ? volumeGroup.status().generation()
-                        : grant.floor();
+
         String reason =
                 GrantCause.RETURN.formatReason(
                         grant.primary() + " stays primary in a new epoch: " + detail);
         return state.raiseEpoch(
                 grant.primary(),
-                floor,
+                state.newestGeneration(),
                 reason,
                 ProtectionPhase.FailingBack,
                 new ReplicationEffect.RecordEvent(Severity.Warning, "MoveAbandoned", reason));

@@ -7,8 +7,14 @@ package dev.portolan.replication.recovery;
 public enum ProtectionPhase {
     /** Replication is being set up, or too few members hold a usable snapshot. */
     Protecting,
-    /** The primary is writable, and enough other members hold a usable snapshot. */
+    /** The primary is writable, and a failover would work now. */
     Protected,
+    /**
+     * The primary is writable and has been replicated, but a failover would fail or lose too much.
+     */
+    Degraded,
+    /** The primary's claim has another volume than the one that it wrote, so no pod may start. */
+    VolumeLost,
     /** Another member is taking over from a lost primary. */
     FailingOver,
     /** The primary role is returning to the preferred member. */
@@ -22,5 +28,13 @@ public enum ProtectionPhase {
      */
     Fenced,
     /** A failover has stopped, because nothing proves that the old primary no longer writes. */
-    FencingUnverified
+    FencingUnverified;
+
+    /** Returns true if the phase needs a person's attention. */
+    public boolean isWarning() {
+        return this == Degraded
+                || this == VolumeLost
+                || this == Fenced
+                || this == FencingUnverified;
+    }
 }

@@ -143,8 +143,7 @@ public final class RecoveryDecider {
             GroupState state, VolumeGroup volumeGroup, VolumeGroupSpecs specs) {
         return isServing(state, volumeGroup)
                 ? steadyState.decide(state, volumeGroup, specs)
-                : rollback.decide(state, volumeGroup, specs)
-                        .orElseGet(() -> plannedMove.decide(state, volumeGroup, specs));
+                : rollback.decide(state, specs).orElseGet(() -> plannedMove.decide(state, specs));
     }
 
     private ReplicationPlanner.Selection selectReplicas(GroupState state) {

@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.Rollback;
@@ -71,16 +72,38 @@ public final class RollbackDecider {
                 volumeGroup == null ? VolumeGroupStatus.EMPTY : volumeGroup.status();
         Optional<RestorePoint> granted = RollbackGrant.pointOf(grant.reason());
         if (!member.equals(grant.primary())) {
+            Optional<Rollback> send =
+                    pendingPoint(view, grant)
+                            .filter(point ->
+                                    point.source()
+                                            .equals(
+                                                    Optional.of(
+                                                            new RestorePoint.Source(
+                                                                    member,
+                                                                    group.name().toString(),
+                                                                    ""))))
+                            .map(point ->
+                                    new Rollback(
+                                            Rollback.Stage.Send,
+                                            point.generation(),
+                                            Optional.empty()));
             // A failover that is decided now must find its generation, whatever arrives later.
-            return granted.filter(_ -> !status.generationEpoch().equals(grant.epoch()))
-                    .map(_ -> new Rollback(Rollback.Stage.Keep, grant.floor()));
+            return send.or(() ->
+                    granted.filter(_ -> !status.generationEpoch().equals(grant.epoch()))
+                            .map(_ ->
+                                    new Rollback(
+                                            Rollback.Stage.Keep, grant.floor(), Optional.empty())));
         }
         return pendingPoint(view, grant)
-                .map(point -> new Rollback(Rollback.Stage.Prepare, point.generation()))
+                .map(point ->
+                        new Rollback(Rollback.Stage.Prepare, point.generation(), point.source()))
                 .or(() ->
                         granted.filter(_ -> !status.host().writer().equals(grant.epoch()))
                                 .map(point ->
-                                        new Rollback(Rollback.Stage.Apply, point.generation())));
+                                        new Rollback(
+                                                Rollback.Stage.Apply,
+                                                point.generation(),
+                                                point.source())));
     }
 
     /** Asks the primary to step down, once it has prepared the chosen generation of every group. */
@@ -107,8 +130,7 @@ public final class RollbackDecider {
      * Continues a Restore after the request to step down. Returns empty if none is running, or the
      * primary is lost.
      */
-    Optional<GroupDecision> decide(
-            GroupState observed, VolumeGroup volumeGroup, VolumeGroupSpecs specs) {
+    Optional<GroupDecision> decide(GroupState observed, VolumeGroupSpecs specs) {
         Optional<RestorePoint> point = pendingPoint(observed);
         if (point.isEmpty() || observed.timers().primaryLostSince().isPresent()) {
             return Optional.empty();
@@ -119,8 +141,7 @@ public final class RollbackDecider {
         boolean overdue = waited.compareTo(stepDownTimeout) >= 0;
         boolean stopped =
                 pendingGroups(state)
-                        .allMatch(
-                                group -> group.finalGeneration().isPresent() && isPrepared(group));
+                        .allMatch(group -> lastGeneration(group).isPresent() && isPrepared(group));
         if (stopped
                 && (overdue
                         || waited.compareTo(REPLICA_TIMEOUT) >= 0
@@ -130,7 +151,7 @@ public final class RollbackDecider {
             return Optional.of(
                     state.raiseEpoch(
                             state.grant().primary(),
-                            state.finalGeneration().orElseThrow(),
+                            lastGeneration(state).orElseThrow(),
                             reason,
                             ProtectionPhase.Restoring,
                             new ReplicationEffect.RecordEvent(
@@ -140,7 +161,6 @@ public final class RollbackDecider {
             return Optional.of(
                     PlannedMoveDecider.abort(
                             state,
-                            volumeGroup,
                             "the application did not stop within "
                                     + stepDownTimeout.toSeconds()
                                     + " s"));
@@ -155,6 +175,12 @@ public final class RollbackDecider {
                                                 ? " is sending its final generation"
                                                 : " is stopping the application"))
                         .prependEffects(effects));
+    }
+
+    /** Returns the final snapshot or, since a lost volume gets none, the newest one. */
+    private static Optional<Generation> lastGeneration(GroupState state) {
+        return state.finalGeneration()
+                .or(() -> state.lostVolume().map(_ -> state.newestGeneration()));
     }
 
     private static Optional<RestorePoint> pendingPoint(GroupState state) {
@@ -183,6 +209,7 @@ public final class RollbackDecider {
     private static boolean hasSentFinalGeneration(GroupState state) {
         List<VolumeGroup.Target> targets = state.primaryVolumeGroup().orElseThrow().spec().sendTo();
         return targets.isEmpty()
+                || state.lostVolume().isPresent()
                 || targets.stream()
                         .anyMatch(target ->
                                 PlannedMoveDecider.holdsFinalGeneration(state, target.member()));

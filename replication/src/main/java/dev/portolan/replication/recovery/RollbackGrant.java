@@ -1,9 +1,11 @@
 package dev.portolan.replication.recovery;
 
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.RestorePoint;
 
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,13 +17,27 @@ import java.util.regex.Pattern;
  */
 public final class RollbackGrant {
     private static final Pattern REASON =
-            Pattern.compile("(?:restore: )?rollback: to generation (\\d+) of (\\S+)");
+            Pattern.compile(
+                    "(?:restore: )?rollback: to generation (\\d+) of (\\S+)(?: from (\\S+), group"
+                            + " (\\S+?)(?:, copy (\\S+))?)?");
 
     private RollbackGrant() {}
 
     static String reason(RestorePoint point) {
         return GrantCause.ROLLBACK.formatReason(
-                "to generation " + point.generation() + " of " + point.time());
+                "to generation "
+                        + point.generation()
+                        + " of "
+                        + point.time()
+                        + point.source().map(RollbackGrant::describe).orElse(""));
+    }
+
+    private static String describe(RestorePoint.Source source) {
+        return " from "
+                + source.member()
+                + ", group "
+                + source.group()
+                + (source.copy().isEmpty() ? "" : ", copy " + source.copy());
     }
 
     /**
@@ -33,7 +49,14 @@ public final class RollbackGrant {
                 ? Optional.of(
                         new RestorePoint(
                                 new Generation(Long.parseLong(matcher.group(1))),
-                                Instant.parse(matcher.group(2))))
+                                Instant.parse(matcher.group(2)),
+                                Optional.ofNullable(matcher.group(3))
+                                        .map(member ->
+                                                new RestorePoint.Source(
+                                                        new ClusterName(member),
+                                                        matcher.group(4),
+                                                        Objects.requireNonNullElse(
+                                                                matcher.group(5), "")))))
                 : Optional.empty();
     }
 }

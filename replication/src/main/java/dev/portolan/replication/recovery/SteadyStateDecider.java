@@ -2,6 +2,7 @@ package dev.portolan.replication.recovery;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.Obstacle;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
 
@@ -16,8 +17,8 @@ import java.util.stream.Collectors;
  * planned move if one is due, and otherwise keeps the members' specs up to date. Pure.
  *
  * <p>The primary is the member that the current grant allows to write. It counts as writable once
- * its agent reports so under the grant's fencing token (epoch). The group is Protected once enough
- * other members hold a usable snapshot (generation).
+ * its agent reports so under the grant's fencing token (epoch). The group is Protected while enough
+ * other members could take over from a snapshot (generation).
  */
 final class SteadyStateDecider {
     private final PlannedMoveDecider plannedMove;
@@ -28,9 +29,18 @@ final class SteadyStateDecider {
 
     GroupDecision decide(GroupState state, VolumeGroup volumeGroup, VolumeGroupSpecs specs) {
         Grant grant = state.grant();
+        Optional<GroupDecision> turnBack = MoveReversal.tryBegin(state, specs);
+        if (turnBack.isPresent()) {
+            return turnBack.get();
+        }
         Optional<GroupDecision> failover = FailoverDecider.decideIfPrimaryLost(state);
         if (failover.isPresent()) {
             return failover.get().prependEffects(specs.updateSecondaries());
+        }
+        Optional<Obstacle> lostVolume = state.lostVolume();
+        if (lostVolume.isPresent()) {
+            return RollbackDecider.tryBegin(state, specs)
+                    .orElseGet(() -> LostVolumeDecider.decide(state, lostVolume.get(), specs));
         }
         boolean writable =
                 volumeGroup.status().writable()
@@ -65,17 +75,18 @@ final class SteadyStateDecider {
     }
 
     private static GroupDecision writableDecision(GroupState state, VolumeGroupSpecs specs) {
-        Grant grant = state.grant();
         Optional<String> excess = state.context().view().tooManyPods();
         if (excess.isPresent()) {
             return state.writable(ProtectionPhase.Protecting, excess.get());
         }
+        Optional<String> problem = FailoverReadiness.problemOfPrimary(state);
+        if (problem.isPresent()) {
+            return state.writable(ProtectionPhase.Degraded, problem.get());
+        }
         List<ClusterName> replicas = specs.selection().replicas();
-        long usableReplicas = replicas.stream().filter(state::hasUsableGeneration).count();
-        if (usableReplicas >= state.context().policy().replicas()) {
-            return state.writable(
-                    ProtectionPhase.Protected,
-                    grant.primary() + " is primary in epoch " + grant.epoch());
+        List<ClusterName> usable = replicas.stream().filter(state::hasUsableGeneration).toList();
+        if (usable.size() >= state.context().policy().replicas()) {
+            return replicatedDecision(state, usable);
         }
         String shortfall = specs.selection().shortfall();
         return state.writable(
@@ -83,6 +94,23 @@ final class SteadyStateDecider {
                 shortfall.isEmpty()
                         ? "waiting for a complete generation on " + replicas + agentMessages(state)
                         : shortfall);
+    }
+
+    private static GroupDecision replicatedDecision(GroupState state, List<ClusterName> replicas) {
+        Grant grant = state.grant();
+        String unguarded = state.group().primaryStatus().orElseThrow().host().unguarded();
+        if (!unguarded.isEmpty()) {
+            // This is normal until the first pods have restarted with their gate.
+            return state.writable(
+                    ProtectionPhase.Protecting,
+                    unguarded + "; a failover would need an attestation");
+        }
+        return FailoverReadiness.problemOfReplicas(state, replicas)
+                .map(problem -> state.writable(ProtectionPhase.Degraded, problem))
+                .orElseGet(() ->
+                        state.writable(
+                                ProtectionPhase.Protected,
+                                grant.primary() + " is primary in epoch " + grant.epoch()));
     }
 
     private static String agentMessages(GroupState state) {

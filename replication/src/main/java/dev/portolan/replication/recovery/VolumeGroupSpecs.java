@@ -1,23 +1,21 @@
 package dev.portolan.replication.recovery;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.cluster.Gateway;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.LeaseTerms;
+import dev.portolan.model.volume.Rollback;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
 import dev.portolan.model.volume.VolumeGroup.Role;
 import dev.portolan.model.volume.VolumeGroup.Spec;
 import dev.portolan.model.volume.VolumeGroup.Target;
-import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.planner.ReplicationPlanner;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,14 +86,17 @@ final class VolumeGroupSpecs {
 
     /**
      * Returns the spec updates for reachable secondaries: the selected replicas, and any member
-     * with a spec from an older epoch, such as a former primary, or with divergences to discard.
+     * with a spec from an older epoch, such as a former primary, with divergences to discard, or
+     * with a part in a Restore.
      */
     List<ReplicationEffect> updateSecondaries() {
         var members = new TreeSet<>(selection.replicas());
         group.volumeGroups()
                 .forEach((member, volumeGroup) -> {
                     if (volumeGroup.spec().epoch().compareTo(grant.epoch()) < 0
-                            || !volumeGroup.status().divergences().isEmpty()) {
+                            || !volumeGroup.status().divergences().isEmpty()
+                            || !RollbackDecider.specFor(context.view(), group, grant, member)
+                                    .equals(volumeGroup.spec().rollback())) {
                         members.add(member);
                     }
                 });
@@ -127,6 +128,9 @@ final class VolumeGroupSpecs {
 
     private Spec desiredSpec(ClusterName member, Role role) {
         boolean isPrimary = member.equals(grant.primary());
+        Optional<Rollback> rollback = RollbackDecider.specFor(context.view(), group, grant, member);
+        boolean sendsToPrimary =
+                rollback.filter(wanted -> wanted.stage() == Rollback.Stage.Send).isPresent();
         Duration interval = context.policy().rpoDuration().dividedBy(3);
         return new Spec(
                 group.name().toString(),
@@ -135,7 +139,9 @@ final class VolumeGroupSpecs {
                 grant.epoch(),
                 context.term(),
                 Optional.of(grant.floor()).filter(floor -> !floor.equals(Generation.NONE)),
-                isPrimary ? targets() : List.of(),
+                isPrimary
+                        ? targets()
+                        : receiverOf(grant.primary()).filter(_ -> sendsToPrimary).stream().toList(),
                 Math.max(interval.toSeconds(), MIN_SNAPSHOT_INTERVAL.toSeconds()),
                 role == Role.Primary ? controlVote() : 0,
                 Optional.of(grant.primary()),
@@ -147,7 +153,7 @@ final class VolumeGroupSpecs {
                         .map(Divergence.Id::epoch)
                         .toList(),
                 context.policy().moverSettings(),
-                RollbackDecider.specFor(context.view(), group, grant, member));
+                rollback);
     }
 
     /**
@@ -162,22 +168,22 @@ final class VolumeGroupSpecs {
     }
 
     private List<Target> targets() {
-        List<Target> targets = new ArrayList<>();
-        for (ClusterName replica : selection.replicas()) {
-            VolumeGroup volumeGroup = group.volumeGroups().get(replica);
-            MemberCluster member = context.view().members().get(replica);
-            if (volumeGroup != null && member != null && volumeGroup.status().receiverPort() > 0) {
-                targets.add(
+        // A target that is temporarily unreachable stays.
+        return selection.replicas().stream()
+                .flatMap(replica -> receiverOf(replica).or(() -> previousTarget(replica)).stream())
+                .toList();
+    }
+
+    private Optional<Target> receiverOf(ClusterName name) {
+        VolumeGroup volumeGroup = group.volumeGroups().get(name);
+        MemberCluster member = context.view().members().get(name);
+        return (volumeGroup != null && member != null && volumeGroup.status().receiverPort() > 0)
+                ? Optional.of(
                         new Target(
-                                replica,
-                                receiverAddress(member, volumeGroup.status()),
-                                volumeGroup.status().receiverPort()));
-            } else {
-                // Keep a target that is temporarily unreachable.
-                previousTarget(replica).ifPresent(targets::add);
-            }
-        }
-        return targets;
+                                name,
+                                volumeGroup.status().agentAddress(member),
+                                volumeGroup.status().receiverPort()))
+                : Optional.empty();
     }
 
     private Optional<Target> previousTarget(ClusterName replica) {
@@ -186,23 +192,6 @@ final class VolumeGroupSpecs {
                 .flatMap(volumeGroup -> volumeGroup.spec().sendTo().stream())
                 .filter(target -> target.member().equals(replica))
                 .findFirst();
-    }
-
-    /**
-     * Returns the host of a member's volume agent: the address that it reports, or else the
-     * member's gateway, or else its API server's host.
-     */
-    static String receiverAddress(MemberCluster member, VolumeGroupStatus status) {
-        if (!status.host().address().isEmpty()) {
-            return status.host().address();
-        }
-        return member.spec()
-                .gateway()
-                .map(Gateway::address)
-                .orElseGet(() -> {
-                    String host = URI.create(member.spec().endpoint()).getHost();
-                    return host == null ? member.spec().endpoint() : host;
-                });
     }
 
     private List<ClaimStorage> storageOn(ClusterName member) {

@@ -1,22 +1,29 @@
 package dev.portolan.replication.status;
 
 import dev.portolan.model.resource.Condition;
+import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.replication.recovery.FallbackDecider;
 import dev.portolan.replication.view.ApplicationView;
+import dev.portolan.replication.view.ApplicationView.GroupView;
 
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
- * Reports the primary's generations in an application's status: the restore points, and damage that
- * keeps it from starting. Pure.
+ * Reports the primary's generations in an application's status: the restore points, damage that
+ * keeps it from starting, and data that has vanished. Pure.
  */
 final class GenerationStatus {
     private static final String TYPE = "GenerationIntact";
+    private static final String DATA_INTACT = "DataIntact";
     private static final int MIN_POINTS_PER_GROUP = 4;
 
     private GenerationStatus() {}
@@ -31,17 +38,77 @@ final class GenerationStatus {
         view.restorePoints()
                 .forEach(
                         (group, retained) -> points.put(group, RestorePoint.thin(retained, limit)));
+        Optional<String> loss = Optional.empty();
+        for (GroupView group : view.groups()) {
+            List<RestorePoint> pinned =
+                    group.primaryStatus()
+                            .map(primary -> primary.retained().beforeLosses())
+                            .orElse(List.of());
+            points.computeIfPresent(
+                    group.name().group(),
+                    (_, listed) ->
+                            Stream.concat(listed.stream(), pinned.stream())
+                                    .distinct()
+                                    .sorted(
+                                            Comparator.comparing(RestorePoint::generation)
+                                                    .reversed())
+                                    .toList());
+            loss =
+                    loss.or(() ->
+                            pinned.stream()
+                                    .findFirst()
+                                    .filter(point -> !wasRestoredSince(status, point))
+                                    .map(point -> describeLoss(group.name(), point)));
+        }
+        Optional<String> damage =
+                view.groups().stream()
+                        .flatMap(group -> FallbackDecider.damage(group).stream())
+                        .findFirst();
+        List<Condition> conditions =
+                falseIf(damage, TYPE, "GenerationDamaged", status.conditions(), now);
         return status.withRestorePoints(points)
-                .withConditions(
-                        view.groups().stream()
-                                .flatMap(group -> FallbackDecider.damage(group).stream())
-                                .findFirst()
-                                .map(damage ->
-                                        Condition.of(TYPE, false, "GenerationDamaged", damage, now)
-                                                .mergeInto(status.conditions()))
-                                .orElseGet(() ->
-                                        status.conditions().stream()
-                                                .filter(condition -> !condition.type().equals(TYPE))
-                                                .toList()));
+                .withConditions(falseIf(loss, DATA_INTACT, "DataShrank", conditions, now));
+    }
+
+    /** Returns the message of the condition that most of the data has vanished. */
+    static Optional<String> lossOfData(ProtectedApplication.Status status) {
+        return status.conditions().stream()
+                .filter(condition -> condition.type().equals(DATA_INTACT))
+                .map(Condition::message)
+                .findFirst();
+    }
+
+    private static boolean wasRestoredSince(
+            ProtectedApplication.Status status, RestorePoint point) {
+        return status.lastRecovery()
+                .filter(last ->
+                        last.type() == RecoveryOperation.Type.Restore
+                                && last.startTime().isAfter(point.time()))
+                .isPresent();
+    }
+
+    private static String describeLoss(GroupName group, RestorePoint point) {
+        return "group %s has lost more than half of its data since generation %s, which is kept for the policy's retention.gracePeriod; if that was a mistake, run: portolan dr restore %s -n %s --as-of %s"
+                .formatted(
+                        group.group(),
+                        point.generation(),
+                        group.application(),
+                        group.namespace(),
+                        point.time());
+    }
+
+    /** Sets a condition to False if there is a problem, and otherwise removes it. */
+    private static List<Condition> falseIf(
+            Optional<String> problem,
+            String type,
+            String reason,
+            List<Condition> conditions,
+            Instant now) {
+        return problem.map(message ->
+                        Condition.of(type, false, reason, message, now).mergeInto(conditions))
+                .orElseGet(() ->
+                        conditions.stream()
+                                .filter(condition -> !condition.type().equals(type))
+                                .toList());
     }
 }

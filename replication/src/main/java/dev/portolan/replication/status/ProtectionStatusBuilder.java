@@ -179,10 +179,12 @@ public final class ProtectionStatusBuilder {
                     switch (phase) {
                         case Protected -> 0;
                         case Protecting -> 1;
-                        case FailingBack, Relocating, Restoring -> 2;
-                        case FailingOver -> 3;
-                        case Fenced -> 4;
-                        case FencingUnverified -> 5;
+                        case Degraded -> 2;
+                        case FailingBack, Relocating, Restoring -> 3;
+                        case VolumeLost -> 4;
+                        case FailingOver -> 5;
+                        case Fenced -> 6;
+                        case FencingUnverified -> 7;
                     });
 
     /** Returns the member on which all groups are writable, or empty if there is no such member. */

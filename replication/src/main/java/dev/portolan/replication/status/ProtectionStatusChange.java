@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -50,7 +51,10 @@ public record ProtectionStatusChange(Status before, Status after) {
                                 .toList());
     }
 
-    /** Returns the events for a changed primary, list of replicas, or phase. */
+    /**
+     * Returns the events for a changed primary, list of replicas or phase, and for data that has
+     * vanished.
+     */
     public List<ReplicationEffect> events(List<GroupDecision> decisions) {
         List<ReplicationEffect> events = new ArrayList<>();
         if (!after.primary().equals(before.primary())) {
@@ -79,15 +83,19 @@ public record ProtectionStatusChange(Status before, Status after) {
                             "replicating to " + replicaMembers(after)));
         }
         if (!after.phase().equals(before.phase())) {
-            boolean isWarning =
-                    after.phase().equals(ProtectionPhase.Fenced.name())
-                            || after.phase().equals(ProtectionPhase.FencingUnverified.name());
+            boolean isWarning = ProtectionPhase.valueOf(after.phase()).isWarning();
             events.add(
                     new ReplicationEffect.RecordEvent(
                             isWarning ? Severity.Warning : Severity.Normal,
                             after.phase(),
                             after.reason()));
         }
+        GenerationStatus.lossOfData(after)
+                .filter(loss -> !GenerationStatus.lossOfData(before).equals(Optional.of(loss)))
+                .ifPresent(loss ->
+                        events.add(
+                                new ReplicationEffect.RecordEvent(
+                                        Severity.Warning, "SnapshotPinned", loss)));
         return events;
     }
 

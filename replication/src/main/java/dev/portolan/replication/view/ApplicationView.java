@@ -8,13 +8,17 @@ import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.Obstacle;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.RestorePoint;
+import dev.portolan.model.volume.RetainedCopy;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
+import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.lease.VolumeLease;
 
 import java.util.Comparator;
@@ -22,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -36,6 +41,7 @@ import java.util.stream.Collectors;
  * @param operations the application's unfinished RecoveryOperations, oldest first, without drills
  * @param cohort while the primary is not ready: the applications of this namespace that fail over
  *     from it automatically, or have done so
+ * @param retained while a Restore asks for them: the retained copies of this namespace
  */
 public record ApplicationView(
         ProtectedApplication application,
@@ -46,13 +52,15 @@ public record ApplicationView(
         List<GroupView> groups,
         Optional<ClusterName> attestedStopped,
         List<RecoveryOperation> operations,
-        List<ProtectedApplication> cohort) {
+        List<ProtectedApplication> cohort,
+        List<RetainedCopy> retained) {
     public ApplicationView {
         verdicts = List.copyOf(verdicts);
         members = Map.copyOf(members);
         groups = List.copyOf(groups);
         operations = List.copyOf(operations);
         cohort = List.copyOf(cohort);
+        retained = List.copyOf(retained);
     }
 
     /** Creates the view of an application without RecoveryOperations. */
@@ -72,6 +80,7 @@ public record ApplicationView(
                 members,
                 groups,
                 attestedStopped,
+                List.of(),
                 List.of(),
                 List.of());
     }
@@ -117,6 +126,50 @@ public record ApplicationView(
                     reachable,
                     volumeGroups,
                     latest.filter(Grant::isReleased));
+        }
+
+        /** Returns the report of the granted primary, if it is reachable. */
+        public Optional<VolumeGroupStatus> primaryStatus() {
+            return grant.map(current -> volumeGroups.get(current.primary()))
+                    .map(VolumeGroup::status);
+        }
+
+        /** Returns the primary's generations, and the older ones that only a replica has. */
+        private List<RestorePoint> restorePoints() {
+            if (primaryStatus().isEmpty()) {
+                return List.of();
+            }
+            var points = new TreeMap<Generation, RestorePoint>(Comparator.reverseOrder());
+            primaryStatus().get().retained().points().stream()
+                    .filter(point -> point.source().isEmpty())
+                    .forEach(point -> points.putIfAbsent(point.generation(), point));
+            // A newer one is only missing from the primary's last report.
+            Generation newest =
+                    points.isEmpty() ? new Generation(Long.MAX_VALUE) : points.firstKey();
+            new TreeMap<>(volumeGroups)
+                    .forEach((member, replica) -> {
+                        VolumeGroupStatus status = replica.status();
+                        if (status.epochSeen().equals(grant.orElseThrow().epoch())
+                                && status.host().writer().equals(Epoch.NONE)
+                                && !member.equals(grant.orElseThrow().primary())) {
+                            var source = new RestorePoint.Source(member, name.toString(), "");
+                            status.retained().points().stream()
+                                    .filter(point -> point.generation().compareTo(newest) < 0)
+                                    .forEach(point ->
+                                            points.putIfAbsent(
+                                                    point.generation(), point.heldBy(source)));
+                        }
+                    });
+            return List.copyOf(points.values());
+        }
+
+        /** Returns the obstacle that a member reports in the current epoch. */
+        public Optional<Obstacle> obstacleOn(ClusterName member) {
+            return Optional.ofNullable(volumeGroups.get(member))
+                    .map(VolumeGroup::status)
+                    .filter(status ->
+                            grant.map(Grant::epoch).equals(Optional.of(status.epochSeen())))
+                    .flatMap(VolumeGroupStatus::obstacle);
         }
     }
 
@@ -194,22 +247,29 @@ public record ApplicationView(
                 .anyMatch(grant -> grant.primary().equals(member));
     }
 
-    /**
-     * Returns the generations that each group's primary reports, by the group's name and newest
-     * first.
-     */
+    /** Returns the generations that the members report, by the group's name and newest first. */
     public Map<String, List<RestorePoint>> restorePoints() {
         return groups.stream()
-                .collect(
-                        Collectors.toMap(
-                                group -> group.name().group(),
-                                group ->
-                                        group.grant()
-                                                .map(grant ->
-                                                        group.volumeGroups().get(grant.primary()))
-                                                .map(primary ->
-                                                        primary.status().retained().points())
-                                                .orElse(List.of())));
+                .collect(Collectors.toMap(group -> group.name().group(), GroupView::restorePoints));
+    }
+
+    /** Returns the generations among which a Restore chooses, in the same form. */
+    public Map<String, List<RestorePoint>> restorePoints(RestorePoint.Choice choice) {
+        return choice.retainedFrom()
+                .map(former ->
+                        RetainedCopy.pointsFor(
+                                retained.stream()
+                                        .filter(copy ->
+                                                copy.belongsTo(application.namespace(), former)
+                                                        && isReady(copy.status().member()))
+                                        .toList(),
+                                grantedEpochs().keySet()))
+                .orElseGet(this::restorePoints);
+    }
+
+    /** Returns the first obstacle that a member reports for any group. */
+    public Optional<Obstacle> obstacleOn(ClusterName member) {
+        return groups.stream().flatMap(group -> group.obstacleOn(member).stream()).findFirst();
     }
 
     public boolean isReady(ClusterName member) {

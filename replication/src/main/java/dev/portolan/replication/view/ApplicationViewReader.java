@@ -20,6 +20,8 @@ import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.ReplicationPolicy;
+import dev.portolan.model.volume.RestorePoint;
+import dev.portolan.model.volume.RetainedCopy;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
 import dev.portolan.model.workload.WorkloadRef;
@@ -121,7 +123,8 @@ public final class ApplicationViewReader {
                         ApplicationView.running(operations)
                                 .flatMap(operation -> operation.spec().attestStopped()),
                         operations,
-                        cohort(application, clusters));
+                        cohort(application, clusters),
+                        retainedCopies(application, operations));
         return new Result(view, surplus);
     }
 
@@ -200,6 +203,26 @@ public final class ApplicationViewReader {
                                         .filter(policy -> policy.spec().autoFailover().enabled())
                                         .isPresent())
                         .toList();
+    }
+
+    private List<RetainedCopy> retainedCopies(
+            ProtectedApplication application, List<RecoveryOperation> operations) {
+        if (operations.stream()
+                .allMatch(operation ->
+                        operation
+                                .spec()
+                                .restore()
+                                .flatMap(RestorePoint.Choice::retainedFrom)
+                                .isEmpty())) {
+            return List.of();
+        }
+        return store
+                .list(ResourceType.RETAINED_COPIES, Namespace.NONE, ReadConsistency.LOCAL)
+                .items()
+                .stream()
+                .flatMap(stored -> parse(stored, RetainedCopy::read).stream())
+                .filter(copy -> copy.group().namespace().equals(application.namespace()))
+                .toList();
     }
 
     private Optional<ReplicationPolicy> policyOf(ProtectedApplication application) {

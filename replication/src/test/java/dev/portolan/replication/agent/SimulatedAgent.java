@@ -6,6 +6,9 @@ import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.LeaseTerms;
+import dev.portolan.model.volume.Obstacle;
+import dev.portolan.model.volume.RestorePoint;
+import dev.portolan.model.volume.Rollback;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupHost;
 import dev.portolan.model.volume.VolumeGroupStatus;
@@ -56,6 +59,8 @@ public final class SimulatedAgent {
 
         void onWrite(ClusterName member, long epoch, int value);
 
+        void onSnapshot(Generation number, int writes);
+
         void onPromotion(ClusterName member, long epoch, List<Integer> content);
     }
 
@@ -74,6 +79,8 @@ public final class SimulatedAgent {
     private boolean paused;
     private boolean podsOutliveAgent;
     private boolean apiServerUp = true;
+    private boolean volumeReplaced;
+    private boolean restoresFail;
 
     /** The fence of the previous process, whose lease the watchdog still enforces. */
     private Optional<WriteFence> watchdogFence = Optional.empty();
@@ -102,6 +109,20 @@ public final class SimulatedAgent {
 
     public void setApiServerUp(boolean up) {
         apiServerUp = up;
+    }
+
+    /** Gives the claim a new, empty volume, as if it had been deleted and created again. */
+    public void replaceVolume() {
+        volume = new ArrayList<>();
+        volumeReplaced = true;
+    }
+
+    public boolean hasNoSnapshot() {
+        return generations.isEmpty();
+    }
+
+    public void setRestoresFail(boolean fail) {
+        restoresFail = fail;
     }
 
     public boolean isApiServerUp() {
@@ -147,6 +168,7 @@ public final class SimulatedAgent {
     public boolean isWritable() {
         return !isPaused()
                 && ledger().isWriter()
+                && !volumeReplaced
                 && (permitsWrites(fence) || watchdogFence.filter(this::permitsWrites).isPresent());
     }
 
@@ -177,7 +199,9 @@ public final class SimulatedAgent {
         }
         updateLedger(ledger().supersededBy(fence.witnessedEpoch()));
         if (observedSpec.isPresent()) {
-            updateLedger(ledger().applySpec(observedSpec.get()));
+            updateLedger(
+                    ledger().applySpec(observedSpec.get())
+                            .withStepDownIfUnwritten(observedSpec.get(), self));
             runNextAction(observedSpec.get());
         }
         fence.terms().ifPresent(this::askWitnesses);
@@ -194,12 +218,25 @@ public final class SimulatedAgent {
 
     private void runNextAction(VolumeGroup.Spec spec) {
         Generation floor = spec.promote().orElse(Generation.NONE);
+        Optional<Rollback> rollback =
+                spec.rollback().filter(wanted -> wanted.stage() == Rollback.Stage.Apply);
+        if (rollback.isPresent()
+                && spec.epoch().equals(ledger().epochSeen())
+                && ledger().role().equals(Optional.of(VolumeGroup.Role.Primary))
+                && !ledger().isWriter()) {
+            updateLedger(ledger().clearWriter());
+            find(rollback.get().generation()).ifPresent(this::restore);
+            return;
+        }
         switch (ledger().nextAction(spec.promote())) {
             case AgentAction.Wait wait -> {}
             case AgentAction.PromoteInPlace() -> {
                 dropDiverged(floor);
                 updateLedger(ledger().markAsWriter());
-                environment.onPromotion(self, ledger().epochSeen().value(), List.copyOf(volume));
+                if (!volumeReplaced) {
+                    environment.onPromotion(
+                            self, ledger().epochSeen().value(), List.copyOf(volume));
+                }
             }
             case AgentAction.PromoteFromSnapshot(Generation from) -> promote(from);
             case AgentAction.ServeAsPrimary() -> {
@@ -211,7 +248,7 @@ public final class SimulatedAgent {
                 send(spec);
             }
             case AgentAction.StepDown() -> {
-                if (!ledger().hasSteppedDown()) {
+                if (!ledger().hasSteppedDown() && !volumeReplaced) {
                     updateLedger(ledger().withStepDown(takeSnapshot(floor)));
                 }
                 send(spec);
@@ -235,16 +272,35 @@ public final class SimulatedAgent {
                         .filter(snapshot ->
                                 snapshot.id().epoch().next().equals(ledger().epochSeen()))
                         .filter(snapshot -> snapshot.id().number().compareTo(from) > 0);
-        newest.or(() ->
-                        generations.descendingMap().values().stream()
-                                .filter(snapshot -> snapshot.id().number().equals(from))
-                                .findFirst())
-                .ifPresent(snapshot -> {
-                    volume = new ArrayList<>(snapshot.content());
-                    dropDiverged(snapshot.id().number());
-                    updateLedger(ledger().markAsWriter());
-                    environment.onPromotion(self, ledger().epochSeen().value(), snapshot.content());
-                });
+        newest.or(() -> find(from)).ifPresent(this::restore);
+    }
+
+    private Optional<Snapshot> find(Generation number) {
+        return generations.descendingMap().values().stream()
+                .filter(snapshot -> snapshot.id().number().equals(number))
+                .findFirst();
+    }
+
+    private void restore(Snapshot snapshot) {
+        if (restoresFail) {
+            return;
+        }
+        volume = new ArrayList<>(snapshot.content());
+        volumeReplaced = false;
+        dropDiverged(snapshot.id().number());
+        updateLedger(ledger().markAsWriter());
+        environment.onPromotion(self, ledger().epochSeen().value(), snapshot.content());
+    }
+
+    private Optional<Obstacle> obstacle() {
+        if (ledger().writer().equals(ledger().epochSeen())) {
+            return Optional.of(new Obstacle(Obstacle.Reason.VolumeEmpty, ""))
+                    .filter(_ -> volumeReplaced);
+        }
+        return Optional.of(new Obstacle(Obstacle.Reason.RestoreFailed, ""))
+                .filter(_ ->
+                        restoresFail
+                                && ledger().role().equals(Optional.of(VolumeGroup.Role.Primary)));
     }
 
     private Generation takeSnapshot(Generation floor) {
@@ -256,6 +312,7 @@ public final class SimulatedAgent {
                         environment.nowMillis(),
                         List.copyOf(volume)));
         lastSnapshotMillis = environment.nowMillis();
+        environment.onSnapshot(number, volume.size());
         return number;
     }
 
@@ -360,7 +417,19 @@ public final class SimulatedAgent {
                         .withTransfers(7070, List.of())
                         .withWitnessPort(7071)
                         .withHost(VolumeGroupHost.of("", "", false, "", ledger().writer()))
-                        .withLease(fence.leaseStatus());
+                        .withLease(fence.leaseStatus())
+                        .withObstacle(obstacle())
+                        .withRetained(
+                                new RestorePoint.Report(
+                                        generations.descendingMap().values().stream()
+                                                .map(snapshot ->
+                                                        new RestorePoint(
+                                                                snapshot.id().number(),
+                                                                START.plusMillis(
+                                                                        snapshot.timeMillis())))
+                                                .toList(),
+                                        Generation.NONE,
+                                        List.of()));
         return newest.map(snapshot ->
                         fencing.withGeneration(
                                 snapshot.id().epoch(),

@@ -14,6 +14,7 @@ import dev.portolan.replication.mover.TransferHello;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -79,6 +80,7 @@ class TransferAdmissionTest {
                         new Epoch(5),
                         Optional.of(role),
                         new Epoch(writerEpoch),
+                        Map.of(),
                         Optional.empty(),
                         Optional.empty()),
                 Optional.of(PRIMARY),
@@ -91,5 +93,19 @@ class TransferAdmissionTest {
                 new Epoch(epoch),
                 sender,
                 new GenerationId(new Epoch(epoch), new Generation(number)));
+    }
+
+    @Test
+    void acceptsAFormerHostsGenerationsOnlyIfTheyAreKnownToBeHistory() {
+        TransferAdmission admission = admission(Role.Primary, 5, 42);
+        var kept = new GenerationId(new Epoch(4), new Generation(40));
+
+        assertThat(admission.historyRejectionReason(hello(5, SELF, 7), List.of())).isEmpty();
+        assertThat(admission.historyRejectionReason(hello(4, SELF, 39), List.of(kept))).isEmpty();
+        assertThat(
+                        admission.historyRejectionReason(
+                                hello(4, SELF, 41),
+                                List.of(kept, admission.newest().orElseThrow())))
+                .contains("e4-g41 may not be part of the history of epoch 5");
     }
 }

@@ -70,7 +70,8 @@ class VolumeHandoverIT {
                         new VolumeGroup(
                                 GROUP.namespace(), "orders-data", spec, VolumeGroupStatus.EMPTY),
                         EpochLedger.initial(GROUP.toString(), GROUP.namespace()).applySpec(spec),
-                        new Generation(1));
+                        new Generation(1),
+                        Map.of("data", volume));
 
         assertThat(volume.resolve("file")).hasContent(restored);
     }

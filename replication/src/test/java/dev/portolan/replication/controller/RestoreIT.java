@@ -228,12 +228,7 @@ class RestoreIT {
     }
 
     private RecoveryOperation.Status awaitEnd(String name) {
-        await().atMost(TIMEOUT)
-                .untilAsserted(() ->
-                        assertThat(federation.operation(name).hasEnded())
-                                .as("%s %s", federation.operation(name), federation.events())
-                                .isTrue());
-        return federation.operation(name);
+        return TestbedProbes.awaitEnd(federation, name);
     }
 
     private Path journal(String member) {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.quantity.Bytes;
+import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.Recovery;
@@ -12,6 +13,7 @@ import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationException;
+import dev.portolan.replication.agent.MemberVolumeApi;
 import dev.portolan.replication.fake.ReplicationTestbed;
 
 import org.junit.jupiter.api.Tag;
@@ -67,7 +69,11 @@ class SeveralPodsIT {
             for (String claim : CLAIMS) {
                 assertThat(federation.member(primary).createClaimDirectory(claim).resolve("name"))
                         .hasContent(claim);
-                assertThat(federation.member(primary).claimSize(ReplicationTestbed.SHOP, claim))
+                assertThat(
+                                federation
+                                        .member(primary)
+                                        .claim(ReplicationTestbed.SHOP, claim)
+                                        .map(MemberVolumeApi.Claim::size))
                         .contains(Bytes.ofGibi(claim.endsWith("1") ? 5 : 1));
             }
         }
@@ -187,22 +193,15 @@ class SeveralPodsIT {
             Files.write(manifest, new byte[(int) Files.size(manifest)]);
             federation.member("lon").beforeMount(() -> {});
 
-            await().atMost(TIMEOUT)
-                    .until(() -> federation.status().reason().contains("fra still has all writes"));
-            await().atMost(TIMEOUT)
-                    .until(() ->
-                            federation.member("fra").listGroups().stream()
-                                    .allMatch(group ->
-                                            group.status()
-                                                    .epochSeen()
-                                                    .equals(group.spec().epoch())));
-            federation.request(
-                    "back", "'type': 'Failover', 'target': 'fra', 'acceptDataLoss': true");
-            await().atMost(TIMEOUT)
-                    .untilAsserted(() ->
-                            assertThat(federation.operation("back").reason())
-                                    .as(federation.operation("back").message())
-                                    .isEqualTo("Completed"));
+            assertThat(TestbedProbes.awaitEnd(federation, "move").message())
+                    .contains("the move to lon was reversed", "nothing is lost");
+            TestbedProbes.awaitStatus(
+                    federation,
+                    status ->
+                            status.epoch().equals(new Epoch(3))
+                                    && status.phase().equals("Protected"));
+            assertThat(federation.status().primary()).contains(new ClusterName("fra"));
+            assertThat(federation.status().lastRecovery()).isEmpty();
             assertThat(
                             federation
                                     .member("fra")

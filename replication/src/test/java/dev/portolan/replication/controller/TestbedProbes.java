@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.replication.fake.ReplicationTestbed;
 
 import java.nio.file.Path;
@@ -29,5 +30,15 @@ final class TestbedProbes {
     /** Returns the directory in which a member keeps the first group's generations. */
     static Path store(ReplicationTestbed federation, String member) {
         return federation.dataDirectory(member).resolve("shop_orders_data");
+    }
+
+    /** Waits until an operation has ended, and returns its status. */
+    static RecoveryOperation.Status awaitEnd(ReplicationTestbed federation, String name) {
+        await().atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(federation.operation(name).hasEnded())
+                                .as("%s %s", federation.operation(name), federation.events())
+                                .isTrue());
+        return federation.operation(name);
     }
 }

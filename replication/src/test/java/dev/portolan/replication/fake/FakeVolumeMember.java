@@ -5,7 +5,9 @@ import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.RetainedCopy;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.ReplicationException;
@@ -20,6 +22,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
@@ -28,8 +32,12 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
     private final Path claimsRoot;
     private final Map<String, Document> objects = new ConcurrentHashMap<>();
     private final Map<String, Bytes> claimSizes = new ConcurrentHashMap<>();
+    private final Set<String> terminating = ConcurrentHashMap.newKeySet();
+    private final Map<String, Integer> deletions = new ConcurrentHashMap<>();
+    private final Map<String, Document> retained = new ConcurrentHashMap<>();
     private volatile boolean reachable = true;
     private volatile boolean hanging;
+    private volatile boolean mounts = true;
     private volatile Runnable beforeMount = () -> {};
     private Term highestTerm = new Term(0);
 
@@ -55,6 +63,11 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
         beforeMount = action;
     }
 
+    /** Leaves all claims unmounted, as if no pod could be scheduled. */
+    public void refuseMounts() {
+        mounts = false;
+    }
+
     public boolean isReachable() {
         return reachable;
     }
@@ -63,11 +76,28 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
         return Optional.ofNullable(objects.get(name));
     }
 
-    List<Document> documents() {
-        return List.copyOf(objects.values());
+    List<Document> documents(ResourceType type) {
+        return List.copyOf(
+                (type.equals(ResourceType.RETAINED_COPIES) ? retained : objects).values());
     }
 
-    void delete(String name) {
+    @Override
+    public List<RetainedCopy> listRetainedCopies() {
+        requireReachable();
+        return retained.values().stream().map(RetainedCopy::read).toList();
+    }
+
+    @Override
+    public void createRetainedCopy(RetainedCopy copy) {
+        retained.putIfAbsent(copy.name(), copy.statusDocument());
+    }
+
+    @Override
+    public void deleteRetainedCopy(String name) {
+        retained.remove(name);
+    }
+
+    public void delete(String name) {
         objects.remove(name);
     }
 
@@ -78,12 +108,15 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
         }
         highestTerm = term;
         return Optional.of(
-                objects.merge(
-                        object.name(),
-                        object,
-                        (old, applied) ->
-                                old.edit(root ->
-                                        root.set("spec", applied.mutableCopy().get("spec")))));
+                (object.kind().equals(RetainedCopy.KIND) ? retained : objects)
+                        .merge(
+                                object.name(),
+                                object,
+                                (old, applied) ->
+                                        old.edit(root ->
+                                                root.set(
+                                                        "spec",
+                                                        applied.mutableCopy().get("spec")))));
     }
 
     @Override
@@ -126,9 +159,41 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
     }
 
     @Override
-    public Optional<Bytes> claimSize(Namespace namespace, String claim) {
+    public Optional<Claim> claim(Namespace namespace, String name) {
         requireReachable();
-        return Optional.ofNullable(claimSizes.get(claim));
+        return Optional.of(
+                        new Claim(
+                                claimSizes.getOrDefault(name, new Bytes(0)),
+                                true,
+                                terminating.contains(name)))
+                .filter(_ -> Files.isDirectory(claimsRoot.resolve(name)));
+    }
+
+    /** Marks a claim as deleted, while a finalizer still holds it. */
+    public void beginDeletion(String claim) {
+        terminating.add(claim);
+    }
+
+    /** Removes a claim and its volume. A later claim of this name gets another volume. */
+    public void deleteClaim(String claim) throws IOException {
+        Files.move(
+                claimsRoot.resolve(claim),
+                claimsRoot.resolveSibling("deleted-" + UUID.randomUUID()));
+        deletions.merge(claim, 1, Integer::sum);
+        terminating.remove(claim);
+    }
+
+    /** Creates a claim whose volume has one file from the start. */
+    public void createClaim(String claim, String file, String content) throws IOException {
+        Path volume = Files.createTempDirectory(claimsRoot.getParent(), "volume");
+        Files.writeString(volume.resolve(file), content);
+        Files.move(volume, claimsRoot.resolve(claim));
+    }
+
+    @Override
+    public Optional<String> volumeUid(Namespace namespace, String claim) {
+        return Optional.of(claim + "-" + deletions.getOrDefault(claim, 0))
+                .filter(_ -> Files.isDirectory(claimsRoot.resolve(claim)));
     }
 
     @Override
@@ -147,7 +212,8 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
     @Override
     public Optional<Path> directory(Namespace namespace, String claim) {
         beforeMount.run();
-        return Optional.of(claimsRoot.resolve(claim)).filter(Files::isDirectory);
+        return Optional.of(claimsRoot.resolve(claim))
+                .filter(path -> mounts && Files.isDirectory(path));
     }
 
     private void requireReachable() {

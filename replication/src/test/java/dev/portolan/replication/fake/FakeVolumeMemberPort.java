@@ -36,7 +36,7 @@ public record FakeVolumeMemberPort(Map<ClusterName, FakeVolumeMember> members)
             ResourceType type,
             Namespace namespace,
             Map<String, String> labels) {
-        return requireReachable(member).documents();
+        return requireReachable(member).documents(type);
     }
 
     @Override

@@ -19,6 +19,12 @@ public final class LoopbackAgentNetwork implements AgentNetwork {
     private final List<Socket> sockets = new ArrayList<>(); // guarded by this
     private boolean isolated; // guarded by this
 
+    private volatile Runnable beforeListening = () -> {};
+
+    void beforeListening(Runnable action) {
+        beforeListening = action;
+    }
+
     /** Cuts or repairs the agent's outgoing connections. */
     synchronized void setIsolated(boolean value) {
         isolated = value;
@@ -48,6 +54,7 @@ public final class LoopbackAgentNetwork implements AgentNetwork {
 
     @Override
     public ServerSocket listen() throws IOException {
+        beforeListening.run();
         return new ServerSocket(0, BACKLOG, InetAddress.getLoopbackAddress());
     }
 
@@ -58,6 +65,6 @@ public final class LoopbackAgentNetwork implements AgentNetwork {
 
     @Override
     public ServerSocket listenAsWitness() throws IOException {
-        return listen();
+        return new ServerSocket(0, BACKLOG, InetAddress.getLoopbackAddress());
     }
 }

@@ -27,6 +27,7 @@ import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.model.volume.RetainedCopy;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationOptions;
 import dev.portolan.replication.agent.AgentClock;
@@ -124,6 +125,11 @@ public final class ReplicationTestbed implements AutoCloseable {
 
     private LoopbackAgentNetwork network(String name) {
         return networks.computeIfAbsent(name, _ -> new LoopbackAgentNetwork());
+    }
+
+    /** Runs an action before a member's next agent opens its port for transfers. */
+    public void beforeListening(String name, Runnable action) {
+        network(name).beforeListening(action);
     }
 
     public void removeDefaultStorageClass(String name) {
@@ -335,6 +341,20 @@ public final class ReplicationTestbed implements AutoCloseable {
                  "spec": {"policyRef": "tight", "priority": %d, "workload": {"apiVersion": "apps/v1", "kind": "StatefulSet", "name": "none"}}}
                 """
                         .formatted(namespace, name, primary, priority));
+    }
+
+    /** Returns the control cluster's RetainedCopies. */
+    public List<RetainedCopy> retainedCopies() {
+        return store
+                .list(ResourceType.RETAINED_COPIES, Namespace.NONE, ReadConsistency.LOCAL)
+                .items()
+                .stream()
+                .map(stored -> RetainedCopy.read(stored.content()))
+                .toList();
+    }
+
+    public void remove(ResourceKey key) {
+        store.remove(key);
     }
 
     public void removeApplication(Namespace namespace, String name) {

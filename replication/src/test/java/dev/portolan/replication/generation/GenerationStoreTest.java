@@ -10,7 +10,10 @@ import static dev.portolan.replication.generation.StoreFixture.randomBytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.Retention;
+import dev.portolan.replication.pages.PageBudget;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -20,6 +23,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 
 /** Checks the retention of volume snapshots (generations), and the handling of damaged ones. */
@@ -113,5 +120,63 @@ class GenerationStoreTest {
     private GenerationManifest write(int seed) throws IOException {
         Files.write(fixture.volume.resolve("db"), randomBytes(MIB, seed));
         return fixture.snapshot();
+    }
+
+    @Test
+    void aDeletionThatSpansSnapshotsPinsTheFullestUntilTheGracePeriodEnds() throws IOException {
+        fixture.store.retain(new Retention(2, 0, 0, "1h"));
+        List<GenerationManifest> taken = new ArrayList<>();
+        for (int pages : new int[] {20, 20, 14, 8, 30, 31, 32}) {
+            Files.write(fixture.volume.resolve("db"), randomBytes(pages * (16 << 10), pages));
+            taken.add(fixture.snapshot());
+        }
+        assertThat(GenerationStore.open(GROUP, fixture.root).beforeLosses())
+                .containsExactly(taken.get(1));
+
+        fixture.snapshot(WritePause.stoppedAt(Instant.EPOCH.plus(Duration.ofHours(1))));
+        assertThat(fixture.store.all()).hasSize(2);
+    }
+
+    @Test
+    void aVolumeThatIsFilledAndEmptiedAllTheTimePinsABoundedNumber() throws IOException {
+        fixture.store.retain(new Retention(2, 0, 0));
+        GenerationManifest largest = write(1);
+        for (int i = 0; i < 40; i++) {
+            Files.write(fixture.volume.resolve("db"), randomBytes(i % 2 * MIB / 8, i));
+            fixture.snapshot();
+        }
+        assertThat(fixture.store.all()).hasSizeLessThanOrEqualTo(14).contains(largest);
+    }
+
+    @Test
+    void oneNamespaceCannotUseUpTheIndexOfAnother() throws IOException {
+        var budget = new PageBudget(200);
+        GenerationStore greedy =
+                GenerationStore.open(
+                        GroupName.parse("bank/db/data"), directory.resolve("greedy"), budget);
+        GenerationStore modest = GenerationStore.open(GROUP, directory.resolve("modest"), budget);
+        for (int i = 1; i <= 2; i++) {
+            commitRandom(greedy, i, MIB);
+        }
+        assertThatThrownBy(() -> commitRandom(greedy, 3, MIB))
+                .hasMessageContaining("the snapshots of namespace bank have 2 MiB on this node");
+        commitRandom(modest, 4, MIB / 4);
+
+        greedy.retain(new Retention(1, 0, 0));
+        assertThatThrownBy(() -> commitRandom(greedy, 5, MIB))
+                .as("the failure frees the pruned generation")
+                .isNotNull();
+        commitRandom(greedy, 6, MIB);
+    }
+
+    private void commitRandom(GenerationStore store, int number, int bytes) throws IOException {
+        Files.write(fixture.volume.resolve("db"), randomBytes(bytes, number));
+        try (StagedGeneration staged =
+                store.stageSnapshot(
+                        new GenerationId(StoreFixture.EPOCH, new Generation(number)),
+                        Map.of("data", fixture.volume),
+                        WritePause.stoppedAt(Instant.EPOCH))) {
+            staged.commit();
+        }
     }
 }

@@ -6,6 +6,8 @@ import static dev.portolan.replication.generation.StoreFixture.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.base.Splitter;
+
 import dev.portolan.model.volume.Generation;
 import dev.portolan.replication.linux.FileType;
 
@@ -15,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -74,5 +77,30 @@ class ManifestReaderTest {
             writer.finish(header);
         }
         return ManifestReader.summarize(file);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "0:1",
+                "3:0",
+                "-1:0",
+                "0:0 1:1",
+                "2:0 0:1",
+                "0:0 3:2",
+                "9223372036854775807:0"
+            })
+    void twoPagesMustLieWithinAFileOfFourInAscendingRuns(String runs) {
+        ByteBuffer table = ByteBuffer.allocate(64);
+        Splitter.on(' ')
+                .omitEmptyStrings()
+                .split(runs)
+                .forEach(run ->
+                        table.putLong(Long.parseLong(run.replaceAll(":.*", "")))
+                                .putInt(Integer.parseInt(run.replaceAll(".*:", ""))));
+
+        assertThatThrownBy(() -> new PageDigests(64 << 10, table.flip(), ByteBuffer.allocate(64)))
+                .hasMessageContaining("do not fit a file");
     }
 }

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.RandomAccessFile;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -43,8 +44,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -112,6 +116,40 @@ class GenerationTransferIT {
             shell(volume, tree.nextScript(40));
             send(fixture.snapshot());
             fixture.assertComesBackFrom(replica);
+        }
+    }
+
+    @Test
+    void holesCostNothingInAFileOfATebibyte() throws IOException {
+        var random = new Random(1);
+        Map<Long, byte[]> written = new HashMap<>();
+        for (int round = 0; round < 3; round++) {
+            try (var file = new RandomAccessFile(volume.resolve("disk.img").toFile(), "rw")) {
+                file.setLength(1L << 40);
+                for (int i = 0; i < 50; i++) {
+                    // Neighbours join and split runs of pages, and zeros remove pages from them.
+                    long offset = ((long) random.nextInt(8) << 37) + 8192L * random.nextInt(24);
+                    written.put(
+                            offset,
+                            i % 3 == 0 ? new byte[8192] : randomBytes(8192, random.nextLong()));
+                    file.seek(offset);
+                    file.write(written.get(offset));
+                }
+            }
+            GenerationManifest manifest = fixture.snapshot();
+            assertThat(send(manifest).bytesOnWire()).isLessThan(50 * 8192);
+            assertThat(Files.size(source.manifestFile(manifest))).isLessThan(8192);
+        }
+
+        fixture.restoreFrom(replica);
+        try (var file = new RandomAccessFile(fixture.restored.resolve("disk.img").toFile(), "r")) {
+            assertThat(file.length()).isEqualTo(1L << 40);
+            for (var block : written.entrySet()) {
+                byte[] found = new byte[8192];
+                file.seek(block.getKey());
+                file.readFully(found);
+                assertThat(found).isEqualTo(block.getValue());
+            }
         }
     }
 

@@ -206,7 +206,8 @@ class ReplicationPlannerTest {
                 Retention.DEFAULT,
                 Optional.empty(),
                 SnapshotMethod.Auto,
-                Optional.empty());
+                Optional.empty(),
+                false);
     }
 
     /**

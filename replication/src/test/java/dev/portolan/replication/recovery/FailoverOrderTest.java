@@ -54,7 +54,8 @@ class FailoverOrderTest {
                         List.of(),
                         Optional.empty(),
                         List.of(),
-                        Stream.concat(Stream.of(application), Stream.of(others)).toList());
+                        Stream.concat(Stream.of(application), Stream.of(others)).toList(),
+                        List.of());
         return FailoverOrder.reasonToWait(view, Duration.ofSeconds(overdueSeconds)).orElse("");
     }
 

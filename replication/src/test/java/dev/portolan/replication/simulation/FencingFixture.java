@@ -79,7 +79,8 @@ final class FencingFixture {
                         Retention.DEFAULT,
                         Optional.empty(),
                         SnapshotMethod.Auto,
-                        Optional.empty()));
+                        Optional.empty(),
+                        false));
     }
 
     /**

@@ -3,7 +3,9 @@ package dev.portolan.replication.simulation;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.simulation.VirtualTime;
 import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.LeaseTerms;
+import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.replication.agent.SimulatedAgent;
 import dev.portolan.replication.simulation.SimulatedAgentFleet.Link;
@@ -59,8 +61,9 @@ public final class FencingSimulation implements SimulatedAgent.Environment {
      *
      * @param violations the broken invariants; empty if the schedule passed
      * @param grants the number of times that a primary was appointed
+     * @param reasons the reasons of the grants
      */
-    public record Outcome(List<String> violations, int grants, int writes) {}
+    public record Outcome(List<String> violations, int grants, int writes, List<String> reasons) {}
 
     private final RandomGenerator random;
 
@@ -90,15 +93,48 @@ public final class FencingSimulation implements SimulatedAgent.Environment {
 
     /** Runs the schedule of one seed. Different threads may run different schedules. */
     public static Outcome run(long seed) {
+        return new FencingSimulation(seed).runSchedule();
+    }
+
+    /** Like {@link #run}, while an operator also deletes claims and breaks the members' storage. */
+    public static Outcome runWithMistakes(long seed) {
         var simulation = new FencingSimulation(seed);
-        simulation.runWithFaults();
-        if (simulation.recover()) {
-            simulation.runWithoutControlCluster();
+        simulation.schedule(3_000, simulation::makeMistake);
+        return simulation.runSchedule();
+    }
+
+    private Outcome runSchedule() {
+        runWithFaults();
+        if (recover()) {
+            runWithoutControlCluster();
         }
         return new Outcome(
-                simulation.history.violations(),
-                simulation.leaders.grantCount(),
-                simulation.history.writeCount());
+                history.violations(),
+                leaders.grantCount(),
+                history.writeCount(),
+                history.reasons());
+    }
+
+    private void makeMistake() {
+        if (!faultsEnabled) {
+            return;
+        }
+        if (random.nextBoolean()) {
+            // Without a snapshot, there is no last good copy to keep.
+            control.grant()
+                    .map(grant -> members.agent(grant.primary()))
+                    .filter(agent -> !agent.hasNoSnapshot())
+                    .ifPresent(SimulatedAgent::replaceVolume);
+        } else {
+            SimulatedAgent agent =
+                    members.agent(
+                            random.nextBoolean()
+                                    ? PREFERRED
+                                    : names.get(random.nextInt(names.size())));
+            agent.setRestoresFail(true);
+            schedule(random.nextInt(15_000), () -> agent.setRestoresFail(false));
+        }
+        schedule(1_000 + random.nextInt(8_000), this::makeMistake);
     }
 
     private void runWithFaults() {
@@ -121,6 +157,11 @@ public final class FencingSimulation implements SimulatedAgent.Environment {
                                 + control.status().reason());
                 return false;
             }
+            // A failback that had to turn back waits for a person.
+            ProtectedApplication.Status status = control.status();
+            control.updateStatus(
+                    status.withRecoveries(
+                            status.recovery(), status.lastRecovery(), Optional.empty()));
             time.advance(500);
         }
         return true;
@@ -301,6 +342,11 @@ public final class FencingSimulation implements SimulatedAgent.Environment {
     @Override
     public void onWrite(ClusterName member, long epoch, int value) {
         history.recordWrite(time.now(), member, epoch, value);
+    }
+
+    @Override
+    public void onSnapshot(Generation number, int writes) {
+        history.recordSnapshot(number, writes);
     }
 
     @Override

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /**
  * Checks over many random fault schedules that at most one member cluster, the primary, writes a
  * replicated volume, and that every new primary starts from a prefix of the write history. Once the
@@ -25,6 +28,20 @@ class FencingSimulationTest {
             grants += outcome.grants();
         }
         assertThat(grants).as("grants over %d seeds", SEEDS).isGreaterThan(2 * SEEDS);
+    }
+
+    @Test
+    @Timeout(120)
+    void noMistakeLosesMoreThanItsGrantSays() {
+        List<String> reasons = new ArrayList<>();
+        for (long seed = 0; seed < SEEDS; seed++) {
+            FencingSimulation.Outcome outcome = FencingSimulation.runWithMistakes(seed);
+            assertThat(outcome.violations()).isEmpty();
+            reasons.addAll(outcome.reasons());
+        }
+        assertThat(reasons)
+                .anyMatch(reason -> reason.startsWith("rollback:"))
+                .anyMatch(reason -> reason.contains("was reversed"));
     }
 
     /** This schedule aborts a move, which leaves the primary with its volumes and no generation. */

@@ -2,6 +2,7 @@ package dev.portolan.replication.simulation;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.Generation;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,6 +27,9 @@ final class WriteHistory {
 
     /** For each epoch, the initial volume content followed by that epoch's writes. */
     private final Map<Long, List<Integer>> contentByEpoch = new HashMap<>();
+
+    /** The fewest writes in any snapshot with a number, since a deposed primary may reuse one. */
+    private final Map<Generation, Integer> writesBySnapshot = new HashMap<>();
 
     private final List<String> violations = new ArrayList<>();
     private long highestEpoch;
@@ -59,6 +63,10 @@ final class WriteHistory {
         contentByEpoch.computeIfAbsent(epoch, key -> new ArrayList<>()).add(value);
     }
 
+    void recordSnapshot(Generation number, int writes) {
+        writesBySnapshot.merge(number, writes, Math::min);
+    }
+
     void recordOpenGates(long nowMillis, List<ClusterName> open) {
         if (open.size() > 1) {
             addViolation(nowMillis, "gates open at once on " + open);
@@ -73,9 +81,14 @@ final class WriteHistory {
                     member + " was promoted with content that is not a prefix of the history");
         }
         Grant grant = grants.get(epoch);
-        if (grant.reason().startsWith("failback:") && content.size() != before.size()) {
+        if (content.size() < writesBySnapshot.getOrDefault(grant.floor(), 0)) {
             addViolation(
-                    nowMillis, "a failback lost " + (before.size() - content.size()) + " writes");
+                    nowMillis, member + " was promoted with less than generation " + grant.floor());
+        }
+        if (grant.reason().endsWith("nothing is lost") && content.size() != before.size()) {
+            addViolation(
+                    nowMillis,
+                    "a planned move lost " + (before.size() - content.size()) + " writes");
         }
         contentByEpoch.put(epoch, new ArrayList<>(content));
     }
@@ -101,5 +114,9 @@ final class WriteHistory {
 
     int writeCount() {
         return writeCount;
+    }
+
+    List<String> reasons() {
+        return grants.values().stream().map(Grant::reason).toList();
     }
 }

@@ -7,6 +7,7 @@ import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.protocol.ResponseJson;
+import dev.portolan.api.kube.protocol.ResponseWarnings;
 import dev.portolan.api.kube.query.ListPage;
 import dev.portolan.api.kube.table.ObjectRenderer;
 import dev.portolan.api.kubefed.sync.KubeFedAdmission;
@@ -37,6 +38,7 @@ final class DeleteHandler {
     private final WriteAuthorizer authorizer;
     private final DynamicAdmissionStage dynamicAdmission;
     private final KubeFedAdmission kubeFed;
+    private final ProtectedDataWarnings protectedData;
     private final boolean collectsGarbage;
     private final InstantSource clock;
 
@@ -47,6 +49,7 @@ final class DeleteHandler {
             WriteAuthorizer authorizer,
             DynamicAdmissionStage dynamicAdmission,
             KubeFedAdmission kubeFed,
+            ProtectedDataWarnings protectedData,
             boolean collectsGarbage,
             InstantSource clock) {
         this.store = store;
@@ -55,6 +58,7 @@ final class DeleteHandler {
         this.authorizer = authorizer;
         this.dynamicAdmission = dynamicAdmission;
         this.kubeFed = kubeFed;
+        this.protectedData = protectedData;
         this.collectsGarbage = collectsGarbage;
         this.clock = clock;
     }
@@ -134,8 +138,10 @@ final class DeleteHandler {
             options.checkPreconditions(current);
             dynamicAdmission.admitDelete(resourceRequest, current, options);
             kubeFed.admitDelete(resourceRequest.request().caller(), key.type(), current.content());
+            List<String> warnings = protectedData.forDeletionOf(key);
             Optional<Deletion> deletion = tryDelete(current, options);
             if (deletion.isPresent()) {
+                warnings.forEach(ResponseWarnings::add);
                 return deletion.get();
             }
         }

@@ -117,6 +117,7 @@ public final class VerbDispatcher {
                         authorizer,
                         dynamic,
                         kubeFed,
+                        new ProtectedDataWarnings(store),
                         collectsGarbage,
                         clock);
     }

@@ -76,13 +76,13 @@ spec:
                 primary: {$ref: dev.portolan.ClusterName, description: "The member cluster that has write access, if any."}
                 target: {$ref: dev.portolan.ClusterName, description: The member cluster that becomes primary as soon as the workload's pod runs there.}
                 epoch: {type: integer, format: int64, minimum: 0, description: "The fencing epoch, which increases with each change of primary."}
-                phase: {type: string, enum: ["", Protecting, Protected, FailingOver, FailingBack, Relocating, Restoring, Fenced, FencingUnverified], description: The phase of protection or recovery.}
+                phase: {type: string, enum: ["", Protecting, Protected, Degraded, VolumeLost, FailingOver, FailingBack, Relocating, Restoring, Fenced, FencingUnverified], description: The phase of protection or recovery.}
                 reason: {type: string, description: The reason for the current phase.}
                 recovery: {$ref: dev.portolan.Recovery, description: The move of the primary that is in progress.}
                 lastRecovery: {$ref: dev.portolan.Recovery, description: The latest completed move and its data loss.}
                 restorePoints:
                   type: object
-                  description: The generations that the primary retains, by volume group and newest first. At most 256 are listed.
+                  description: The generations that the members retain, by volume group and newest first. About 256 are listed at most.
                   additionalProperties: {type: array, items: {$ref: dev.portolan.RestorePoint}}
                 lastDrill: {$ref: dev.portolan.DrillResult, description: The outcome of the latest drill.}
                 divergences:

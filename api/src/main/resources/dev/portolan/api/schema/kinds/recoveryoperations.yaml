@@ -51,6 +51,7 @@ spec:
                   properties:
                     asOf: {type: string, format: date-time, description: Chooses each group's newest restore point at or before this time.}
                     generation: {type: integer, format: int64, minimum: 1, description: Chooses the restore point with this number. Only for an application with one volume group.}
+                    retainedFrom: {type: string, maxLength: 253, description: "The name of a former application of this namespace. The point is chosen among its RetainedCopies."}
                     notBefore: {type: string, format: date-time, description: A precondition. The operation fails if a chosen point is older.}
             status:
               type: object

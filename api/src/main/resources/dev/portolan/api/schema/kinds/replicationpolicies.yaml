@@ -50,8 +50,10 @@ spec:
                   description: The generations that each member keeps. One is kept if any of the rules selects it.
                   properties:
                     latest: {type: integer, format: int32, minimum: 1, maximum: 1000, default: 2, description: The number of newest generations.}
-                    hourly: {type: integer, format: int32, minimum: 0, maximum: 1000, default: 0, description: The number of hours whose last generation is kept.}
-                    daily: {type: integer, format: int32, minimum: 0, maximum: 1000, default: 0, description: The number of days in UTC whose last generation is kept.}
+                    hourly: {type: integer, format: int32, minimum: 0, maximum: 1000, default: 3, description: The number of hours whose last generation is kept.}
+                    daily: {type: integer, format: int32, minimum: 0, maximum: 1000, default: 3, description: The number of days in UTC whose last generation is kept.}
+                    gracePeriod: {$ref: dev.portolan.Duration, default: 168h, description: "The time for which generations are kept after most of the data has vanished, and after the protection has ended."}
+                skipOwners: {type: boolean, description: "Whether a restore leaves the owners of files to the storage. Set it for volumes that refuse chown, such as those of an EFS access point."}
                 bandwidthLimit: {type: string, pattern: '^[1-9][0-9]{0,5}(Ki|Mi|Gi|M|G)$', description: "The bytes per second that each volume group may send to each copy, such as 50Mi. Unlimited if absent."}
                 snapshotMethod: {type: string, enum: [Auto, CSI, Freeze], default: Auto, description: "The way in which snapshots are taken. CSI uses the member's CSI snapshots, and falls back to Freeze, which reads the volumes of frozen pods. Auto is CSI if the member has them and the RPO is at least 3m."}
                 csiAddons:

@@ -540,6 +540,16 @@ dev.portolan.RestorePoint:
   properties:
     generation: {type: integer, format: int64, minimum: 0, description: The snapshot's number.}
     time: {type: string, format: date-time, description: The time at which it was taken.}
+    source: {$ref: dev.portolan.RestoreSource, description: "The holder of the generation, unless that is the group's primary."}
+
+dev.portolan.RestoreSource:
+  type: object
+  description: A holder of generations that sends one to the primary for a Restore.
+  required: [member, group]
+  properties:
+    member: {type: string, description: The member that holds the generation.}
+    group: {type: string, description: "The volume group whose snapshot it is, as NAMESPACE/APPLICATION/GROUP."}
+    copy: {type: string, description: The name of a RetainedCopy; empty for the member's replica.}
 
 dev.portolan.Recovery:
   type: object

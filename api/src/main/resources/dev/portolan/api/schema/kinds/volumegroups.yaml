@@ -76,7 +76,8 @@ spec:
                   description: The member's part in a Restore that is running. Retention spares the generation.
                   required: [stage, generation]
                   properties:
-                    stage: {type: string, enum: [Prepare, Apply, Keep], description: "The primary verifies the generation, and then replaces its volumes with it. A secondary only keeps it."}
+                    stage: {type: string, enum: [Prepare, Apply, Keep, Send], description: "The primary verifies the generation, and then replaces its volumes with it. A secondary keeps it, or sends it to the primary."}
+                    source: {$ref: dev.portolan.RestoreSource, description: "The holder from which the primary receives the generation, if it lacks it."}
                     generation: {type: integer, format: int64, minimum: 0, description: The snapshot's number.}
                 mover:
                   type: object
@@ -95,8 +96,10 @@ spec:
                       description: The generations that each member keeps. One is kept if any of the rules selects it.
                       properties:
                         latest: {type: integer, format: int32, minimum: 1, maximum: 1000, default: 2, description: The number of newest generations.}
-                        hourly: {type: integer, format: int32, minimum: 0, maximum: 1000, default: 0, description: The number of hours whose last generation is kept.}
-                        daily: {type: integer, format: int32, minimum: 0, maximum: 1000, default: 0, description: The number of days in UTC whose last generation is kept.}
+                        hourly: {type: integer, format: int32, minimum: 0, maximum: 1000, default: 3, description: The number of hours whose last generation is kept.}
+                        daily: {type: integer, format: int32, minimum: 0, maximum: 1000, default: 3, description: The number of days in UTC whose last generation is kept.}
+                        gracePeriod: {$ref: dev.portolan.Duration, default: 168h, description: "The time for which generations are kept after most of the data has vanished, and after the protection has ended."}
+                    skipOwners: {type: boolean, description: Whether a restore leaves the owners of files to the storage.}
                     bytesPerSecond: {type: integer, format: int64, minimum: 0, description: The limit for the transfers to each replica; zero for none.}
                     snapshotMethod: {type: string, enum: [Auto, CSI, Freeze], description: The way in which the primary takes snapshots.}
                 renewed: {type: integer, format: int64, minimum: 0, description: The control cluster's vote. It repeats the latest status.lease.request that it granted.}
@@ -168,6 +171,13 @@ spec:
                       generation: {type: integer, format: int64, minimum: 0, description: The acknowledged generation.}
                 receiverPort: {type: integer, format: int32, description: The port on which the agent receives snapshots.}
                 message: {type: string, description: The reason why the agent cannot perform its role.}
+                obstacle:
+                  type: object
+                  description: A lasting problem with this member's volumes.
+                  required: [reason]
+                  properties:
+                    reason: {type: string, enum: [ClaimDeleted, VolumeEmpty, VolumeReplaced, SnapshotFailed, RestoreFailed], description: "The kind of problem. With VolumeEmpty and VolumeReplaced, a claim is bound to another volume than the one that was written."}
+                    message: {type: string, description: The claim or the step that failed.}
                 generationEpoch: {type: integer, format: int64, minimum: 0, description: The epoch in which the latest snapshot was taken.}
                 stepDown:
                   type: object
@@ -182,6 +192,7 @@ spec:
                   description: The generations to which this member can roll back.
                   properties:
                     points: {type: array, maxItems: 256, items: {$ref: dev.portolan.RestorePoint}, description: "The generations, newest first."}
+                    beforeLosses: {type: array, maxItems: 16, items: {$ref: dev.portolan.RestorePoint}, description: "The generations that are kept because a later one lacks most of their data, newest first."}
                     prepared: {type: integer, format: int64, minimum: 0, description: "The generation of spec.rollback, once it is verified."}
                 lease:
                   type: object
@@ -209,6 +220,7 @@ spec:
                     awaitingPod: {type: boolean, description: Whether a new primary needs the workload's pod to mount the claims before it can restore them.}
                     unguarded: {type: string, description: The reason why the fence does not cover some pod that uses the claims.}
                     writer: {type: integer, format: int64, minimum: 0, description: The epoch in which this member last wrote the volumes.}
+                    volumes: {type: object, additionalProperties: {type: string}, description: "The UID of the PersistentVolume that holds those writes, by claim."}
                     usedGenerations: {type: integer, format: int64, minimum: 0, description: The highest number that an earlier host may have given to a snapshot.}
                     snapshots:
                       type: object

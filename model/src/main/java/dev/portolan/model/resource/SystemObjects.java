@@ -1,8 +1,4 @@
-package dev.portolan.members;
-
-import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
-import dev.portolan.model.resource.ResourceKey;
+package dev.portolan.model.resource;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

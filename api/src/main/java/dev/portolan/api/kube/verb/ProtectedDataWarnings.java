@@ -1,0 +1,74 @@
+package dev.portolan.api.kube.verb;
+
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.volume.ProtectedApplication;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The warnings for a deletion that reaches the volumes of a ProtectedApplication. They never deny
+ * it.
+ */
+final class ProtectedDataWarnings {
+    private final ResourceStore store;
+
+    ProtectedDataWarnings(ResourceStore store) {
+        this.store = store;
+    }
+
+    /** Returns one warning for each application that the deletion of an object affects. */
+    List<String> forDeletionOf(ResourceKey key) {
+        boolean isNamespace = key.type().equals(ResourceType.NAMESPACES);
+        if (!isNamespace
+                && !key.type().equals(ResourceType.VOLUME_CLAIMS)
+                && !key.type().equals(ResourceType.PROTECTED_APPLICATIONS)) {
+            return List.of();
+        }
+        Namespace namespace = isNamespace ? Namespace.of(key.name()) : key.namespace();
+        return store
+                .list(ResourceType.PROTECTED_APPLICATIONS, namespace, ReadConsistency.LOCAL)
+                .items()
+                .stream()
+                .flatMap(application -> warning(key, application).stream())
+                .toList();
+    }
+
+    private Optional<String> warning(ResourceKey deleted, StoredObject stored) {
+        String name = stored.key().name();
+        if (deleted.type().equals(ResourceType.VOLUME_CLAIMS)) {
+            return Optional.of(
+                            "claim %s holds the data of ProtectedApplication %s, and its volume is deleted when the pod stops. Apply the claim again to start from the newest snapshot, without the writes after it"
+                                    .formatted(deleted.name(), name))
+                    .filter(_ -> mounts(stored, deleted.name()));
+        }
+        return Optional.of(
+                        "the protection of application %s ends. Its snapshots stay for the policy's retention.gracePeriod, by default seven days; see `portolan dr retained`"
+                                .formatted(name))
+                .filter(_ ->
+                        deleted.type().equals(ResourceType.NAMESPACES)
+                                || deleted.equals(stored.key()));
+    }
+
+    private boolean mounts(StoredObject application, String claim) {
+        try {
+            return store.get(
+                            ProtectedApplication.read(application.content()).workloadKey(),
+                            ReadConsistency.LOCAL)
+                    .filter(workload ->
+                            workload.content()
+                                    .at("spec", "template", "spec", "volumes")
+                                    .findValuesAsText("claimName")
+                                    .contains(claim))
+                    .isPresent();
+        } catch (DocumentException | IllegalArgumentException e) {
+            return false; // An unreadable application protects nothing.
+        }
+    }
+}

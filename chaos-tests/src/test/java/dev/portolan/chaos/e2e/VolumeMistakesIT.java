@@ -1,0 +1,308 @@
+package dev.portolan.chaos.e2e;
+
+import static dev.portolan.chaos.e2e.LabFederation.eventually;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Makes an operator's mistakes on a protected Deployment in real clusters. None may cost its data.
+ */
+@EndToEnd
+@Tag("long")
+class VolumeMistakesIT {
+    private static final String CLAIM =
+            """
+            apiVersion: v1
+            kind: PersistentVolumeClaim
+            metadata: {name: NAME}
+            spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 16Mi}}}
+            """;
+
+    private static final String APPLICATION =
+            CLAIM
+                    + """
+                    ---
+                    apiVersion: portolan.dev/v1alpha1
+                    kind: ProtectedApplication
+                    metadata: {name: NAME}
+                    spec:
+                      policyRef: mistakes
+                      workload: {apiVersion: apps/v1, kind: Deployment, name: NAME}
+                      preferredMember: gamma
+                    ---
+                    apiVersion: portolan.dev/v1alpha1
+                    kind: PlacementPolicy
+                    metadata: {name: NAME}
+                    spec:
+                      resourceSelectors: [{apiVersion: apps/v1, kind: Deployment, name: NAME}]
+                      clusterAffinity: {clusterNames: [alpha, gamma]}
+                      replicas: {mode: Divide, division: Pack}
+                    ---
+                    apiVersion: apps/v1
+                    kind: Deployment
+                    metadata: {name: NAME}
+                    spec:
+                      selector: {matchLabels: {app: NAME}}
+                      template:
+                        metadata: {labels: {app: NAME}}
+                        spec:
+                          terminationGracePeriodSeconds: 1
+                          containers: [{name: main, image: "busybox:1", command: [sleep, "9999"], volumeMounts: [{name: data, mountPath: /data}]}]
+                          volumes: [{name: data, persistentVolumeClaim: {claimName: NAME}}]
+                    """;
+
+    private final LabFederation federation;
+    private TestNamespace namespace;
+    private String application = "files";
+
+    VolumeMistakesIT(LabFederation federation) {
+        this.federation = federation;
+    }
+
+    @BeforeAll
+    void installAgents() {
+        LabFederation.inEachMember(member -> federation.join(member, "--volumes").success());
+        federation
+                .control()
+                .apply(
+                        """
+                        apiVersion: portolan.dev/v1alpha1
+                        kind: ReplicationPolicy
+                        metadata: {name: mistakes}
+                        spec: {rpo: 9s, fencing: {leaseTtl: 15s}}
+                        """);
+    }
+
+    @AfterAll
+    void removeAgents() {
+        federation.control().run("delete", "replicationpolicy/mistakes");
+        LabFederation.inEachMember(member -> federation.join(member, "--volumes=false").success());
+        federation.awaitHealthy();
+    }
+
+    @BeforeEach
+    void protectAFile() {
+        namespace = TestNamespace.create(federation, "mistakes");
+        protect("files");
+        inPod("echo precious >/data/file");
+        awaitCopyOfNow();
+    }
+
+    @AfterEach
+    void removeApplication() {
+        namespace.delete();
+    }
+
+    @Test
+    void aPrunedClaimComesBackWithItsContentAndHistoryOnAnotherNode() {
+        String node = gamma().field("pods", "{.items[0].spec.nodeName}");
+        String oldest = status("restorePoints.default[-1].time");
+        gamma().run("cordon", node);
+        try {
+            assertThat(namespace.control().attempt("delete", "pvc/files").err())
+                    .contains("claim files holds the data of ProtectedApplication files");
+            eventually(() ->
+                    assertThat(status("phase") + " " + status("reason"))
+                            .matches("Degraded .* is being deleted"));
+            gamma().run("delete", "pods", "--all");
+            eventually(() ->
+                    assertThat(status("phase") + " " + status("reason"))
+                            .matches("Degraded .* was deleted"));
+
+            namespace.control().apply(CLAIM.replace("NAME", "files"));
+
+            awaitContent("precious");
+            assertThat(gamma().field("pods", "{.items[0].spec.nodeName}")).isNotEqualTo(node);
+            assertThat(status("lastRecovery.type")).isEqualTo("Restore");
+            eventually(() ->
+                    assertThat(
+                                    gamma().field(
+                                                    "volumegroup/files-default",
+                                                    "{.status.retained.points[-1].time}"))
+                            .isEqualTo(oldest));
+        } finally {
+            gamma().run("uncordon", node);
+        }
+    }
+
+    @Test
+    void aNamespaceThatIsDeletedInThePrimaryComesBackWithItsContent() {
+        gamma().run("delete", "namespace", namespace.name());
+
+        awaitContent("precious");
+    }
+
+    @Test
+    void deletedFilesAreRestoredFromThePinnedSnapshotBesideAHugeSparseFile() {
+        inPod("truncate -s 30G /data/disk.img; head -c 100000 /dev/urandom >/data/more");
+        awaitCopyOfNow();
+        inPod("rm -rf /data/*");
+        String message = "conditions[?(@.type=='DataIntact')].message";
+        eventually(() -> assertThat(status(message)).contains("--as-of "));
+        for (int i = 0; i < 3; i++) {
+            awaitCopyOfNow();
+        }
+
+        dr("restore", "files", "--as-of", status(message).replaceFirst(".*--as-of ", ""), "--yes");
+
+        awaitContent("precious");
+        assertThat(inPod("stat -c '%s %b' /data/disk.img")).isEqualTo((30L << 30) + " 0");
+    }
+
+    @Test
+    void aDeletedNamespaceLeavesSnapshotsThatANewApplicationRestoresUntilTheyArePurged() {
+        namespace.delete();
+        eventually(() ->
+                assertThat(dr("retained"))
+                        .containsPattern("files +default +alpha")
+                        .containsPattern("files +default +gamma"));
+        eventually(() ->
+                assertThat(
+                                namespace.inMembers(
+                                        "get", "namespace", namespace.name(), "--ignore-not-found"))
+                        .isEmpty());
+        federation.control().run("create", "namespace", namespace.name());
+        protect("successor");
+
+        dr("restore", "successor", "--retained-from", "files", "--latest", "--yes");
+        awaitContent("precious");
+
+        dr("purge", "files", "--yes");
+        for (String member : List.of("alpha", "gamma")) {
+            assertThat(federation.lab("exec", member, "find", "/var/lib/portolan-volumes"))
+                    .contains("retained")
+                    .doesNotContain(namespace.name() + "_files", namespace.name() + "-files");
+        }
+    }
+
+    @Test
+    void aMoveToAMemberWhoseOldClaimIsTerminatingLeavesTheApplicationRunning() {
+        LabKubectl alpha = namespace.member("alpha");
+        alpha.apply(
+                CLAIM.replace("{name: NAME}", "{name: files, finalizers: [example.org/stuck]}"));
+        alpha.run("delete", "pvc/files", "--wait=false");
+        try {
+            eventually(() -> assertThat(status("phase")).isEqualTo("Degraded"));
+            String pod = gamma().field("pods", "{.items[0].metadata.uid}");
+
+            assertThat(
+                            federation
+                                    .portolan(
+                                            "dr",
+                                            "relocate",
+                                            "files",
+                                            "-n",
+                                            namespace.name(),
+                                            "--to",
+                                            "alpha",
+                                            "--yes")
+                                    .out())
+                    .contains("on alpha, claim files is being deleted");
+
+            assertThat(gamma().field("pods", "{.items[0].metadata.uid}")).isEqualTo(pod);
+        } finally {
+            alpha.run(
+                    "patch",
+                    "pvc/files",
+                    "--type=merge",
+                    "--patch={\"metadata\": {\"finalizers\": null}}");
+        }
+    }
+
+    @Test
+    void aMoveWhoseTargetCannotRestoreReturnsWithoutLoss() {
+        dr("relocate", "files", "--to", "alpha", "--yes");
+        // A restore cannot empty a volume that is nested this deeply, and gamma's stale claim
+        // stays.
+        gamma().apply(
+                        """
+                        apiVersion: v1
+                        kind: Pod
+                        metadata: {name: nest}
+                        spec:
+                          restartPolicy: Never
+                          containers: [{name: main, image: "busybox:1", command: [mkdir, -p, /data/%s], volumeMounts: [{name: data, mountPath: /data}]}]
+                          volumes: [{name: data, persistentVolumeClaim: {claimName: files}}]
+                        """
+                                .formatted("d/".repeat(300)));
+        eventually(() ->
+                assertThat(gamma().field("pod/nest", "{.status.phase}")).isEqualTo("Succeeded"));
+        eventually(() -> assertThat(status("phase")).isEqualTo("Protected"));
+        namespace.member("alpha").exec("deployment/files", "echo later >/data/file");
+
+        assertThat(
+                        federation
+                                .portolan(
+                                        "dr", "failback", "files", "-n", namespace.name(), "--yes")
+                                .out())
+                .contains("was reversed, because gamma cannot start", "nothing is lost");
+
+        eventually(() ->
+                assertThat(namespace.member("alpha").exec("deployment/files", "cat /data/file"))
+                        .isEqualTo("later"));
+    }
+
+    private void protect(String name) {
+        application = name;
+        namespace.control().apply(APPLICATION.replace("NAME", name));
+        eventually(() -> {
+            assertThat(status("primary") + " " + status("phase"))
+                    .as(status("reason"))
+                    .isEqualTo("gamma Protected");
+            assertThat(
+                            gamma().field(
+                                            "pods",
+                                            "{.items[*].status.phase}"
+                                                    + " {.items[*].spec.initContainers[0].name}"))
+                    .isEqualTo("Running portolan-gate");
+        });
+    }
+
+    private void awaitContent(String content) {
+        eventually(
+                () -> assertThat(inPod("cat /data/file")).as(status("reason")).isEqualTo(content));
+        eventually(() -> assertThat(status("phase")).isEqualTo("Protected"));
+    }
+
+    private void awaitCopyOfNow() {
+        Instant now = Instant.now();
+        eventually(() -> assertThat(Instant.parse(status("replicas[0].cutTime"))).isAfter(now));
+    }
+
+    private String inPod(String script) {
+        return gamma().exec("deployment/" + application, script);
+    }
+
+    private String dr(String... arguments) {
+        return federation
+                .portolan(
+                        Stream.of(
+                                        List.of("dr"),
+                                        List.of(arguments),
+                                        List.of("-n", namespace.name()))
+                                .flatMap(List::stream)
+                                .toArray(String[]::new))
+                .success();
+    }
+
+    private String status(String field) {
+        return namespace
+                .control()
+                .field("protectedapplication/" + application, "{.status." + field + "}");
+    }
+
+    private LabKubectl gamma() {
+        return namespace.member("gamma");
+    }
+}

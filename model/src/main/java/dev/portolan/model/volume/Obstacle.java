@@ -1,0 +1,33 @@
+package dev.portolan.model.volume;
+
+/**
+ * A lasting problem that a volume agent has found with its member's volumes.
+ *
+ * @param message a sentence that names the claim or the failed step
+ */
+public record Obstacle(Reason reason, String message) {
+    public enum Reason {
+        /** A claim is being deleted, or a writer's claim is gone. */
+        ClaimDeleted,
+        /**
+         * A writer's claim is bound to another volume than the one it wrote, and all volumes of its
+         * group are empty.
+         */
+        VolumeEmpty,
+        /** The same, but one of the volumes has content, or is a block device. */
+        VolumeReplaced,
+        /** Several snapshots in a row have failed. */
+        SnapshotFailed,
+        /** A new primary cannot mount its claims, or cannot restore its snapshot into them. */
+        RestoreFailed
+    }
+
+    public Obstacle {
+        message = message == null ? "" : message;
+    }
+
+    /** Returns true if the writer no longer has the volume that it wrote, and admits no pod. */
+    public boolean meansVolumeLost() {
+        return reason == Reason.VolumeEmpty || reason == Reason.VolumeReplaced;
+    }
+}

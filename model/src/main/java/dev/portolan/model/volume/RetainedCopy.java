@@ -1,0 +1,153 @@
+package dev.portolan.model.volume;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The snapshots that one node keeps of a volume group whose protection has ended ({@code
+ * portolan.dev/v1alpha1 RetainedCopy}). The node's agent creates the object in its member, and the
+ * control cluster mirrors it. It is cluster-scoped, so that it outlives its namespace. Deleting the
+ * object deletes no data: only {@link Spec#purge} and the end of the grace period do.
+ */
+public record RetainedCopy(String name, Spec spec, Status status) {
+    public static final String KIND = "RetainedCopy";
+
+    /** The kind as {@code MemberCluster.status.apis} lists it. */
+    public static final String API = ResourceType.PORTOLAN_GROUP + "/v1alpha1/" + KIND;
+
+    /**
+     * The requests to the node's agent.
+     *
+     * @param purge whether to delete the snapshots now
+     * @param send the generation that a Restore needs; set only in the member
+     */
+    public record Spec(boolean purge, Optional<Transfer> send) {
+        public static final Spec NONE = new Spec(false, Optional.empty());
+
+        public Spec {
+            send = send == null ? Optional.empty() : send;
+        }
+    }
+
+    /** A generation, and the primary that is to receive it. */
+    public record Transfer(Generation generation, VolumeGroup.Target to) {}
+
+    /**
+     * The place and the content of the copy.
+     *
+     * @param node empty in a simulated member
+     * @param group the volume group, as {@link GroupName#toString()} formats it
+     * @param points the generations, newest first
+     * @param bytes the room that the copy takes on the node
+     * @param keepUntil the end of the grace period, at which the agent deletes the copy
+     */
+    public record Status(
+            ClusterName member,
+            String node,
+            String group,
+            List<RestorePoint> points,
+            long bytes,
+            Instant keepUntil) {
+        public Status {
+            if (member == null || group == null || keepUntil == null) {
+                throw new IllegalArgumentException("member, group and keepUntil are required");
+            }
+            var _ = GroupName.parse(group);
+            node = node == null ? "" : node;
+            points = Json.listOrEmpty(points);
+        }
+    }
+
+    /**
+     * Decodes a RetainedCopy object.
+     *
+     * @throws dev.portolan.model.resource.DocumentException if a field is invalid
+     */
+    public static RetainedCopy read(Document document) {
+        return new RetainedCopy(
+                document.name(),
+                document.read(Spec.class, "spec"),
+                document.read(Status.class, "status"));
+    }
+
+    public ResourceKey key() {
+        return ResourceKey.of(ResourceType.RETAINED_COPIES, name);
+    }
+
+    public GroupName group() {
+        return GroupName.parse(status.group());
+    }
+
+    /**
+     * Returns an object with only the spec, for the control cluster's server-side apply in the
+     * member.
+     */
+    public Document specDocument() {
+        return Document.empty()
+                .edit(root -> {
+                    root.put("apiVersion", ResourceType.PORTOLAN_GROUP + "/v1alpha1")
+                            .put("kind", KIND);
+                    root.withObject("/metadata").put("name", name);
+                    root.set("spec", Json.tree(spec));
+                });
+    }
+
+    /** Returns an object with only the status, as the agent creates it. */
+    public Document statusDocument() {
+        return specDocument()
+                .edit(root -> {
+                    root.remove("spec");
+                    root.set("status", Json.tree(status));
+                });
+    }
+
+    public boolean belongsTo(Namespace namespace, String application) {
+        return group().namespace().equals(namespace) && group().application().equals(application);
+    }
+
+    /**
+     * Returns the points that an application's groups can take from the copies of a former
+     * application, newest first. Groups correspond by name, or if both applications have only one.
+     *
+     * @param copies the copies of the former application
+     * @param groups the names of the new application's groups
+     */
+    public static Map<String, List<RestorePoint>> pointsFor(
+            List<RetainedCopy> copies, Set<String> groups) {
+        boolean single =
+                groups.size() == 1
+                        && copies.stream().map(RetainedCopy::group).distinct().count() == 1;
+        Map<String, List<RestorePoint>> points = new TreeMap<>();
+        for (String group : groups) {
+            points.put(
+                    group,
+                    copies.stream()
+                            .filter(copy ->
+                                    !copy.spec().purge()
+                                            && (single || copy.group().group().equals(group)))
+                            .sorted(Comparator.comparing(RetainedCopy::name))
+                            .flatMap(RetainedCopy::points)
+                            .sorted(Comparator.comparing(RestorePoint::time).reversed())
+                            .toList());
+        }
+        return points;
+    }
+
+    private Stream<RestorePoint> points() {
+        var source = new RestorePoint.Source(status.member(), status.group(), name);
+        return status.points().stream().map(point -> point.heldBy(source));
+    }
+}

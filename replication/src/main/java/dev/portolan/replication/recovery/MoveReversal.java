@@ -1,0 +1,179 @@
+package dev.portolan.replication.recovery;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.control.EventSink.Severity;
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.Recovery;
+import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.view.ApplicationView;
+import dev.portolan.replication.view.ApplicationView.GroupView;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides when a planned move turns back, because its target cannot start or a person asks for its
+ * source. The way back is a planned move too: each group steps down on the target, and one that has
+ * not written there hands back the generation that it received. So nothing is lost. Pure.
+ */
+public final class MoveReversal {
+    /**
+     * The time that the target's agent gets to confirm, before a requested failover goes on without
+     * it.
+     */
+    private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(10);
+
+    private MoveReversal() {}
+
+    /** Asks the target of a move to step down, if the move is to turn back. */
+    static Optional<GroupDecision> tryBegin(GroupState state, VolumeGroupSpecs specs) {
+        ApplicationView view = state.context().view();
+        return unfinishedMove(view)
+                .filter(move ->
+                        move.to().equals(state.grant().primary())
+                                && state.context().policy().csiAddons().isEmpty())
+                .filter(move ->
+                        view.isReady(move.from())
+                                && view.groups().stream().allMatch(group -> canGoBack(group, move)))
+                .flatMap(move ->
+                        cause(view, move)
+                                .or(() ->
+                                        Optional.of("another group has turned back")
+                                                .filter(_ -> hasBegun(view, move)))
+                                .map(cause -> {
+                                    String reason =
+                                            "returning to " + move.from() + ", because " + cause;
+                                    return state.fenced(ProtectionPhase.FailingBack, reason)
+                                            .prependEffects(
+                                                    List.of(
+                                                            specs.stepDown(),
+                                                            new ReplicationEffect.RecordEvent(
+                                                                    Severity.Warning,
+                                                                    "MoveReversed",
+                                                                    reason)));
+                                }));
+    }
+
+    /** Returns the move that takes the application back, once a group has begun it. */
+    static Optional<RequestedMove> inProgress(GroupState state) {
+        ApplicationView view = state.context().view();
+        return unfinishedMove(view)
+                .filter(move -> move.to().equals(state.grant().primary()) && hasBegun(view, move))
+                .map(move ->
+                        new RequestedMove(
+                                RecoveryOperation.Type.Failback, move.from(), Optional.empty()));
+    }
+
+    /** Returns true if a move to this member is turning back, or has done so. */
+    public static boolean hasLeft(ApplicationView view, ClusterName member) {
+        return unfinishedMove(view)
+                .filter(move -> move.to().equals(member) && hasBegun(view, move))
+                .isPresent();
+    }
+
+    /** Returns true while a requested failover waits for the proof that it would lose nothing. */
+    static boolean delaysFailover(GroupState state, Duration waited) {
+        return inProgress(state)
+                        .filter(back -> isRequested(state.context().view(), back.target()))
+                        .isPresent()
+                && waited.compareTo(CONFIRMATION_TIMEOUT) < 0;
+    }
+
+    /** Returns why a move turns back, or empty if it goes on. */
+    static Optional<String> cause(ApplicationView view) {
+        return unfinishedMove(view).flatMap(move -> cause(view, move));
+    }
+
+    private static Optional<String> cause(ApplicationView view, Recovery move) {
+        return view.groups().stream()
+                .filter(group -> !hasWritten(group))
+                // FallbackDecider returns a single group whose generation is damaged, and says so.
+                .filter(group ->
+                        view.groups().size() > 1 || FallbackDecider.damage(group).isEmpty())
+                .flatMap(group -> group.obstacleOn(move.to()).stream())
+                .findFirst()
+                .map(obstacle -> move.to() + " cannot start: " + obstacle.message())
+                .or(() ->
+                        Optional.of("a failover to it was requested")
+                                .filter(_ -> isRequested(view, move.from())));
+    }
+
+    /**
+     * Returns the relocation or failback that has been granted to its target, and is not complete.
+     */
+    private static Optional<Recovery> unfinishedMove(ApplicationView view) {
+        return view.application()
+                .status()
+                .recovery()
+                .filter(move ->
+                        move.type() == RecoveryOperation.Type.Relocate
+                                || move.type() == RecoveryOperation.Type.Failback)
+                .filter(move -> !move.epoch().equals(Epoch.NONE));
+    }
+
+    /** Returns true if a failover to a member is running. */
+    static boolean isRequested(ApplicationView view, ClusterName member) {
+        return RequestedMove.of(view)
+                .filter(move -> !move.isPlanned() && move.target().equals(member))
+                .isPresent();
+    }
+
+    private static boolean hasBegun(ApplicationView view, Recovery move) {
+        return view.groups().stream()
+                .anyMatch(group ->
+                        group.grant()
+                                .filter(grant ->
+                                        grant.primary().equals(move.to())
+                                                ? Optional.ofNullable(
+                                                                group.volumeGroups().get(move.to()))
+                                                        .map(VolumeGroup::spec)
+                                                        .filter(spec ->
+                                                                spec.epoch().equals(grant.epoch())
+                                                                        && spec.role()
+                                                                                == VolumeGroup.Role
+                                                                                        .Secondary)
+                                                        .isPresent()
+                                                : grant.reason()
+                                                        .startsWith(reasonPrefix(move.to())))
+                                .isPresent());
+    }
+
+    /** Returns the reason of the grant that ends the way back. */
+    static String reason(GroupState state) {
+        return reasonPrefix(state.grant().primary())
+                + cause(state.context().view()).map(cause -> ", because " + cause).orElse("")
+                + "; nothing is lost";
+    }
+
+    private static String reasonPrefix(ClusterName target) {
+        return GrantCause.RETURN.formatReason("the move to " + target + " was reversed");
+    }
+
+    private static boolean hasWritten(GroupView group) {
+        return group.primaryStatus()
+                .map(status -> status.host().writer())
+                .equals(group.grant().map(Grant::epoch));
+    }
+
+    /**
+     * Returns true if the source has the generation that it handed over, or can be sent a newer
+     * one.
+     */
+    private static boolean canGoBack(GroupView group, Recovery move) {
+        return group.grant()
+                .filter(grant ->
+                        grant.primary().equals(move.from())
+                                || hasWritten(group)
+                                || Optional.ofNullable(group.volumeGroups().get(move.from()))
+                                        .map(VolumeGroup::status)
+                                        .filter(source ->
+                                                GenerationLineage.contains(grant, source)
+                                                        && source.generation()
+                                                                .equals(grant.floor()))
+                                        .isPresent())
+                .isPresent();
+    }
+}
