@@ -234,6 +234,7 @@ tests:
     input_series:
       - {series: 'portolan_dr_phase{job="portolan",instance="a",namespace="shop",application="db",phase="Degraded"}', values: 1x5}
       - {series: 'portolan_dr_data_intact{job="portolan",instance="a",namespace="shop",application="db"}', values: 1 1 0x90}
+      - {series: 'portolan_dr_writes_paused{job="portolan",instance="a",namespace="shop",application="db"}', values: 0 1 1 1 0}
     alert_rule_test:
       - {alertname: PortolanApplicationDegraded, eval_time: 1m}
       - {alertname: PortolanApplicationDegraded, eval_time: 3m, exp_alerts: [{exp_labels: {severity: warning, job: portolan, namespace: shop, application: db},
@@ -241,6 +242,9 @@ tests:
       - {alertname: PortolanDataVanished, eval_time: 3m, exp_alerts: [{exp_labels: {severity: warning, job: portolan, namespace: shop, application: db},
           exp_annotations: {summary: "Application shop/db has lost more than half of its data.", runbook_url: deploy/prometheus/runbooks/PortolanDataVanished.md}}]}
       - {alertname: PortolanDataVanished, eval_time: 70m}
+      - {alertname: PortolanWritesPaused, eval_time: 1m}
+      - {alertname: PortolanWritesPaused, eval_time: 3m, exp_alerts: [{exp_labels: {severity: critical, job: portolan, namespace: shop, application: db},
+          exp_annotations: {summary: "Application shop/db is paused, because no replica meets its enforced RPO.", runbook_url: deploy/prometheus/runbooks/PortolanWritesPaused.md}}]}
   - interval: 1m
     input_series:
       - {series: 'portolan_dr_protected{job="portolan",instance="a",namespace="shop",application="db"}', values: 0x40}

@@ -210,6 +210,13 @@ groups:
         annotations:
           summary: "A failover of {{ $labels.namespace }}/{{ $labels.application }} would fail, or lose more than its RPO."
           runbook_url: '{{ or $externalLabels.portolan_runbooks "deploy/prometheus/runbooks" }}/PortolanApplicationDegraded.md'
+      - alert: PortolanWritesPaused
+        expr: max by (job, namespace, application) (portolan_dr_writes_paused) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Application {{ $labels.namespace }}/{{ $labels.application }} is paused, because no replica meets its enforced RPO."
+          runbook_url: '{{ or $externalLabels.portolan_runbooks "deploy/prometheus/runbooks" }}/PortolanWritesPaused.md'
       - alert: PortolanDataVanished
         expr: |
           min by (job, namespace, application) (portolan_dr_data_intact) == 0

@@ -5,9 +5,10 @@
 //   fence exists FILE     the agent's startup probe: succeeds if the file exists
 //   fence watchdog DIR    starts the node's watchdog unless it runs; --here keeps it in the caller's mount namespace and cgroups
 //
-// The watchdog reads DIR/*.lease. The first line of such a file is a deadline in milliseconds of CLOCK_BOOTTIME, which also
-// counts a suspend. Each further line is the cgroup directory of a pod. At the deadline the watchdog renames the file to
-// *.expired, kills every process in those cgroups, and deletes the file once they are empty.
+// The watchdog reads DIR/*.lease. The first line of such a file has a deadline and the start of a pause, in milliseconds of
+// CLOCK_BOOTTIME, which also counts a suspend. Each further line is "kill " or "pause " and the cgroup directory of a pod.
+// During the pause, the watchdog keeps the "pause" cgroups frozen. At the deadline it renames the file to *.expired, kills
+// every process in the "kill" cgroups, and deletes the file once they are empty.
 //
 // This is a static C program because it has to outlive the agent's container, and must not wait for a disk or a collector.
 #define _GNU_SOURCE
@@ -85,9 +86,23 @@ static int kill_cgroup(const char *cgroup) {
         }
     }
     closedir(children);
-    // In cgroup v1 a frozen process dies only when it is thawed. Cgroup v2 lacks this file and needs no thaw.
-    write_text(cgroup, "freezer.state", "THAWED");
+    // In cgroup v1 a frozen process dies only when it is thawed. In both versions, the pod could not restart while frozen.
+    if (!write_text(cgroup, "freezer.state", "THAWED")) write_text(cgroup, "cgroup.freeze", "0");
     return found;
+}
+
+static int freeze_cgroup(const char *cgroup) {
+    return write_text(cgroup, "freezer.state", "FROZEN") || write_text(cgroup, "cgroup.freeze", "1");
+}
+
+// Applies an action to the cgroups in the remaining lines of one kind, and returns the sum of its results.
+static int for_each_cgroup(FILE *file, const char *kind, int (*action)(const char *)) {
+    int sum = 0;
+    for (char line[PATH_MAX]; fgets(line, sizeof line, file) != NULL;) {
+        line[strcspn(line, "\n")] = '\0';
+        if (strncmp(line, kind, strlen(kind)) == 0) sum += action(line + strlen(kind));
+    }
+    return sum;
 }
 
 static long long boot_millis(void) {
@@ -98,10 +113,12 @@ static long long boot_millis(void) {
 
 // Renames a lease that is due or unreadable. If the agent has just renewed it, its pods are killed needlessly, which is safe.
 static void expire_if_due(const char *lease) {
-    long long deadline = 0;
+    long long deadline = 0, pause = 0;
     FILE *file = fopen(lease, "re");
+    if (file == NULL && errno == ENOENT) return;
     if (file != NULL) {
-        if (fscanf(file, "%lld", &deadline) != 1) deadline = 0;
+        if (fscanf(file, "%lld %lld", &deadline, &pause) != 2) deadline = 0;
+        if (boot_millis() >= pause) for_each_cgroup(file, "pause ", freeze_cgroup);
         fclose(file);
     }
     char expired[PATH_MAX];
@@ -112,11 +129,7 @@ static void expire_if_due(const char *lease) {
 static void kill_pods(const char *expired) {
     FILE *file = fopen(expired, "re");
     if (file == NULL) return;
-    int found = 0;
-    for (char line[PATH_MAX]; fgets(line, sizeof line, file) != NULL;) {
-        line[strcspn(line, "\n")] = '\0';
-        if (line[0] == '/') found += kill_cgroup(line);
-    }
+    int found = for_each_cgroup(file, "kill ", kill_cgroup);
     fclose(file);
     if (found == 0) unlink(expired);
 }
@@ -150,7 +163,7 @@ static void move_to_node(void) {
 
 static int watchdog(const char *directory, bool here) {
     if (!here) move_to_node();
-    if (chdir(directory) != 0) fail("enter the lease directory");
+    if ((mkdir(directory, 0755) != 0 && errno != EEXIST) || chdir(directory) != 0) fail("enter the lease directory");
     int lock = open("watchdog.pid", O_RDWR | O_CREAT | O_CLOEXEC, 0600);
     if (lock < 0) fail("open watchdog.pid");
     if (flock(lock, LOCK_EX | LOCK_NB) != 0) {

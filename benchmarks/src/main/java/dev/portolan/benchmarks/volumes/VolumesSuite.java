@@ -6,16 +6,21 @@ import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.benchmarks.ScratchDirectory;
 import dev.portolan.benchmarks.volumes.ReplicationPair.Round;
+import dev.portolan.replication.generation.WritePause;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -29,8 +34,22 @@ public final class VolumesSuite implements BenchmarkSuite {
     private static final int DATABASE_FILES = 16;
     private static final int DATABASE_PAGE_BYTES = 4096;
     private static final int SMALL_FILE_BYTES = 256;
+    private static final long TEBIBYTE = 1L << 40;
+    private static final int PAUSES = 9;
     private static final List<String> SMALL_FILES_JVM_OPTIONS =
             List.of("-Xmx320m", "-XX:+UseSerialGC");
+
+    /**
+     * The options of the volume agent's container, and a full collection that leaves no dead
+     * objects.
+     */
+    private static final List<String> AGENT_JVM_OPTIONS =
+            List.of(
+                    "-Xms32m",
+                    "-Xmx384m",
+                    "-XX:+UseSerialGC",
+                    "-XX:+UseCompactObjectHeaders",
+                    "-XX:MarkSweepDeadRatio=0");
 
     @Override
     public String name() {
@@ -53,6 +72,8 @@ public final class VolumesSuite implements BenchmarkSuite {
             System.err.println("volumes: the pause with reflinks needs root and mkfs.xfs; skipped");
         }
         measureSmallFiles(quick ? 10_000 : 1_000_000, rows);
+        measureSparseVolume(quick ? 64 : 4096, rows);
+        measureDenseVolumes(quick ? List.of(32, 64, 128) : List.of(1024, 3072, 8192), rows);
     }
 
     private static void measureDatabase(int mebibytes, boolean withRestic, Consumer<ResultRow> rows)
@@ -138,34 +159,155 @@ public final class VolumesSuite implements BenchmarkSuite {
             Path volume = scratch.path().resolve("volume");
             fill(volume, count, SMALL_FILE_BYTES);
             tools.settle();
-            List<String> result =
-                    tools.output(
-                                    ChildProcess.javaCommand(
-                                            SMALL_FILES_JVM_OPTIONS,
-                                            SmallFilesProcess.class,
-                                            List.of(volume.toString(), scratch.path().toString())))
-                            .lines()
-                            .filter(line -> line.startsWith("result "))
-                            .flatMap(line -> Stream.of(line.split(" ", -1)))
-                            .toList();
+            Footprint result = Footprint.measure(tools, volume, SMALL_FILES_JVM_OPTIONS);
             rows.accept(
                     ResultRow.of(
                             "%d small files: peak memory of sender and receiver together"
                                     .formatted(count),
-                            Double.parseDouble(result.get(2)) / 1024,
+                            result.peakMebibytes(),
                             "MiB",
                             new ResultRow.Goal.AtMost(512)));
             // An unchanged round writes nothing, so the volume can stand in for rsync's copy of it.
             try (var rsync = new RsyncOverTls(tools, volume)) {
                 var unchanged =
                         new Results(
-                                new Round(Double.parseDouble(result.get(1)), 0),
+                                new Round(result.lastRoundSeconds(), 0),
                                 rsync.replicate(volume),
                                 "");
                 rows.accept(
                         unchanged.timeRow(
                                 "%d small files: an unchanged round".formatted(count), 1.5));
             }
+            Path few = scratch.path().resolve("few");
+            fill(few, count / 20, SMALL_FILE_BYTES);
+            tools.settle();
+            rows.accept(
+                    measureUnchangedFiles(few, count / 20, scratch.path().resolve("few-stores")));
+            rows.accept(measureUnchangedFiles(volume, count, scratch.path()));
+        }
+    }
+
+    /** The result of an {@link AgentSizedProcess}. */
+    private record Footprint(double lastRoundSeconds, double peakMebibytes, double liveMebibytes) {
+        static Footprint measure(VolumeTools tools, Path volume, List<String> jvmOptions)
+                throws IOException {
+            List<String> result =
+                    tools.output(
+                                    ChildProcess.javaCommand(
+                                            jvmOptions,
+                                            AgentSizedProcess.class,
+                                            List.of(
+                                                    volume.toString(),
+                                                    tools.directory().toString())))
+                            .lines()
+                            .filter(line -> line.startsWith("result "))
+                            .flatMap(line -> Stream.of(line.split(" ", -1)))
+                            .toList();
+            return new Footprint(
+                    Double.parseDouble(result.get(1)),
+                    Double.parseDouble(result.get(2)) / 1024,
+                    Double.parseDouble(result.get(3)) / MEBIBYTE);
+        }
+    }
+
+    /** Measures the pause when one file is added just before it. The change journal needs root. */
+    private static ResultRow measureUnchangedFiles(Path volume, int count, Path stores)
+            throws IOException {
+        List<Double> millis = new ArrayList<>();
+        try (var pair = new ReplicationPair(volume, stores)) {
+            for (int i = 0; i < PAUSES; i++) {
+                pair.snapshot(() -> {
+                    try {
+                        Files.createTempFile(volume.resolve("folder-0"), "late", "");
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                    long start = System.nanoTime();
+                    return WritePause.paused(
+                            Instant.now(),
+                            /* prepared= */ false,
+                            Optional.of(List.of(ProcessHandle.current().pid())),
+                            () -> millis.add((System.nanoTime() - start) / 1e6));
+                });
+            }
+        }
+        Collections.sort(millis);
+        return new ResultRow(
+                "%d unchanged files: longest of %d pauses".formatted(count, PAUSES),
+                millis.getLast(),
+                "ms",
+                new ResultRow.Goal.AtMost(100),
+                Optional.of(format("median %.1f ms", millis.get(PAUSES / 2))));
+    }
+
+    private static void measureSparseVolume(int mebibytes, Consumer<ResultRow> rows)
+            throws Exception {
+        rows.accept(
+                ResultRow.of(
+                        "a file of 1 TiB with %d MiB written: peak memory of sender and receiver together"
+                                .formatted(mebibytes),
+                        measureImage(mebibytes, TEBIBYTE).peakMebibytes(),
+                        "MiB",
+                        new ResultRow.Goal.AtMost(512)));
+    }
+
+    /**
+     * Extrapolates the growth of the live heap, because the peak of a small run says more about the
+     * collector than about the data.
+     */
+    private static void measureDenseVolumes(List<Integer> sizes, Consumer<ResultRow> rows)
+            throws Exception {
+        List<Footprint> results = new ArrayList<>();
+        List<String> details = new ArrayList<>();
+        double steepest = 0;
+        for (int i = 0; i < sizes.size(); i++) {
+            results.add(measureImage(sizes.get(i), (long) sizes.get(i) * MEBIBYTE));
+            details.add(
+                    format(
+                            "%d MiB: peak %.0f MiB, live heap %.2f MiB",
+                            sizes.get(i),
+                            results.get(i).peakMebibytes(),
+                            results.get(i).liveMebibytes()));
+            if (i > 0) {
+                steepest =
+                        Math.max(
+                                steepest,
+                                (results.get(i).liveMebibytes()
+                                                - results.get(i - 1).liveMebibytes())
+                                        / (sizes.get(i) - sizes.get(i - 1)));
+            }
+        }
+        double perTebibyte = steepest * TEBIBYTE / MEBIBYTE;
+        rows.accept(
+                new ResultRow(
+                        "dense data: memory of sender and receiver together, extrapolated to 1 TiB",
+                        results.stream().mapToDouble(Footprint::peakMebibytes).max().orElseThrow()
+                                + perTebibyte,
+                        "MiB",
+                        new ResultRow.Goal.AtMost(512),
+                        Optional.of(
+                                format(
+                                        "%.0f MiB for each TiB; %s",
+                                        perTebibyte, String.join("; ", details)))));
+    }
+
+    /** Replicates one file in which random pieces of 1 MiB are evenly spread. */
+    private static Footprint measureImage(int mebibytes, long sizeBytes) throws Exception {
+        try (var scratch = ScratchDirectory.create("portolan-bench-volumes")) {
+            var tools = new VolumeTools(scratch.path());
+            Path volume = Files.createDirectory(scratch.path().resolve("volume"));
+            var random = new SplittableRandom(1);
+            byte[] piece = new byte[MEBIBYTE];
+            try (var file = new RandomAccessFile(volume.resolve("disk.img").toFile(), "rw")) {
+                file.setLength(sizeBytes);
+                for (int i = 0; i < mebibytes; i++) {
+                    random.nextBytes(piece);
+                    file.seek(sizeBytes / mebibytes * i);
+                    file.write(piece);
+                }
+            }
+            tools.settle();
+            return Footprint.measure(tools, volume, AGENT_JVM_OPTIONS);
         }
     }
 

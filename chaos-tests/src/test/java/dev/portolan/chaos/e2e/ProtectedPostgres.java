@@ -77,7 +77,25 @@ final class ProtectedPostgres implements AutoCloseable {
                         + " gen_random_uuid())");
         awaitCommitAfter(Instant.now());
 
+        protect();
+    }
+
+    void protect() {
         control().run("apply", "-f", EXAMPLES.resolve("postgres-protection.yaml").toString());
+        awaitProtected();
+    }
+
+    /**
+     * Waits until a replica has a snapshot that was taken after this call, and the application is
+     * protected.
+     */
+    void awaitCopyOfNow() {
+        Instant now = Instant.now();
+        eventually(() ->
+                assertThat(status("replicas[0].cutTime"))
+                        .as(status("reason"))
+                        .isNotEmpty()
+                        .satisfies(time -> assertThat(Instant.parse(time)).isAfter(now)));
         awaitProtected();
     }
 

@@ -107,18 +107,20 @@ class VolumeFailoverIT {
         verifyFailover(fault);
     }
 
-    private void verifyFailover(MemberFault fault) {
+    private ProtectedPostgres.Recovery verifyFailover(MemberFault fault) {
         String lost = postgres.primary();
         Instant faultTime = Instant.now();
+        ProtectedPostgres.Recovery recovery;
         fault.inject(federation, lost);
         try {
-            ProtectedPostgres.Recovery recovery = postgres.awaitRecovery(faultTime);
+            recovery = postgres.awaitRecovery(faultTime);
             Duration detection = Duration.between(faultTime, lostSince(lost));
             System.out.println(fault + ": detected after " + detection + ", " + recovery);
         } finally {
             fault.repair(federation, lost);
         }
         postgres.awaitReturnOf(lost);
+        return recovery;
     }
 
     /** Returns the time at which a lost member stopped serving, rounded down to a second. */
@@ -172,15 +174,7 @@ class VolumeFailoverIT {
     @Order(3)
     @Test
     void aDeletedClaimIsFilledAgainFromTheNewestSnapshot() {
-        Instant deleted = Instant.now();
-        postgres.onPrimary().run("delete", "pvc/data-postgres-0", "--wait=false");
-        eventually(() ->
-                assertThat(postgres.status("phase") + ": " + postgres.status("reason"))
-                        .startsWith("Degraded")
-                        .endsWith("is being deleted"));
-
-        postgres.onPrimary().run("delete", "pod/postgres-0");
-        postgres.awaitRestoreOfLostVolume(deleted);
+        OperatorMistake.DELETE_CLAIM_AND_POD.make(federation, postgres);
     }
 
     @Order(3)
@@ -198,6 +192,51 @@ class VolumeFailoverIT {
         postgres.awaitCommitAfter(Instant.now().plus(TWO_LEASES));
         postgres.awaitProtected();
         assertThat(postgres.sql("select pg_postmaster_start_time()")).isEqualTo(started);
+    }
+
+    @Order(3)
+    @Test
+    @Tag("long")
+    void anEnforcedRpoPausesTheDatabaseAndBoundsTheLossOfAPartition() {
+        patchPolicy(
+                "{\"enforceRpo\": true, \"rpo\": \"5s\", \"fencing\": {\"leaseTtl\": \"30s\"}}");
+        try {
+            awaitWritesPaused("False");
+            postgres.awaitCommitAfter(Instant.now().plus(TWO_LEASES));
+            String started = postgres.sql("select pg_postmaster_start_time()");
+            String replica = postgres.status("replicas[0].member");
+            MemberFault.PARTITION.inject(federation, replica);
+            try {
+                awaitWritesPaused("True");
+            } finally {
+                MemberFault.PARTITION.repair(federation, replica);
+            }
+            postgres.awaitProtected();
+            assertThat(postgres.sql("select pg_postmaster_start_time()")).isEqualTo(started);
+
+            postgres.awaitCommitAfter(Instant.now().plus(TWO_LEASES));
+            assertThat(verifyFailover(MemberFault.PARTITION_WITHOUT_AGENTS).reportedLossSeconds())
+                    .isEqualTo(5);
+        } finally {
+            patchPolicy(
+                    "{\"enforceRpo\": false, \"rpo\": \"10s\", \"fencing\": {\"leaseTtl\":"
+                        + " \"8s\"}}");
+        }
+    }
+
+    private void awaitWritesPaused(String status) {
+        eventually(() ->
+                assertThat(postgres.status("conditions[?(@.type=='WritesPaused')].status"))
+                        .isEqualTo(status));
+    }
+
+    private void patchPolicy(String spec) {
+        postgres.control()
+                .run(
+                        "patch",
+                        "replicationpolicy/ten-seconds",
+                        "--type=merge",
+                        "--patch={\"spec\": " + spec + "}");
     }
 
     @Order(4)
@@ -239,12 +278,7 @@ class VolumeFailoverIT {
     @Test
     @Tag("long")
     void restoresADroppedTableAndFetchesWhatTheRestoreReplaced(@TempDir Path directory) {
-        postgres.control()
-                .run(
-                        "patch",
-                        "replicationpolicy/ten-seconds",
-                        "--type=merge",
-                        "--patch={\"spec\": {\"retention\": {\"latest\": 50}}}");
+        patchPolicy("{\"retention\": {\"latest\": 50}}");
         postgres.sql("create table precious as select 42 as answer");
         Instant created = Instant.now();
         eventually(() ->

@@ -13,17 +13,18 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Takes the primary of a protected PostgreSQL away in random ways, at random moments of the
- * snapshot cycle and of the previous member's return. Appends each round to {@code
- * results/recovery.tsv}.
+ * Makes a random mistake on a protected PostgreSQL, and then takes its primary away in random ways,
+ * at random moments of the snapshot cycle and of the previous member's return. Appends each round
+ * to {@code results/recovery.tsv}.
  */
 @EndToEnd
 @Tag("long")
 class VolumeRandomFaultsIT {
     private static final String HEADER =
-            "seed\tfault\tdelay_ms\tfrom\tto\tdowntime_ms\tlost_commits\tlost_ms\treported_loss_s"
-                    + "\tcommit";
+            "seed\tmistake\tfault\tdelay_ms\tfrom\tto\tdowntime_ms\tlost_commits\tlost_ms"
+                + "\treported_loss_s\tcommit";
     private static final List<MemberFault> FAULTS = List.of(MemberFault.values());
+    private static final List<OperatorMistake> MISTAKES = List.of(OperatorMistake.values());
     private static final int MAX_DELAY_MILLIS = 6_000;
 
     @Test
@@ -39,9 +40,10 @@ class VolumeRandomFaultsIT {
                 var random = new Random(seed);
                 Duration delay = Duration.ofMillis(random.nextInt(MAX_DELAY_MILLIS));
                 MemberFault fault = FAULTS.get(random.nextInt(FAULTS.size()));
-                System.out.printf("seed %d: %s after %s%n", seed, fault, delay);
-
-                postgres.awaitCommitAfter(Instant.now().plus(delay));
+                OperatorMistake mistake = MISTAKES.get(random.nextInt(MISTAKES.size()));
+                System.out.printf("seed %d: %s, and %s after %s%n", seed, mistake, fault, delay);
+                mistake.make(federation, postgres);
+                Thread.sleep(delay);
                 String lost = postgres.primary();
                 Instant faultTime = Instant.now();
                 fault.inject(federation, lost);
@@ -55,6 +57,7 @@ class VolumeRandomFaultsIT {
                 results.append(
                         List.of(
                                 seed,
+                                mistake,
                                 fault,
                                 delay.toMillis(),
                                 lost,

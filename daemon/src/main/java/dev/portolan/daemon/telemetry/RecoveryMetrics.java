@@ -27,6 +27,10 @@ final class RecoveryMetrics {
                     "portolan_dr_data_intact",
                     "0 while a snapshot is pinned because most of the data has vanished, otherwise"
                             + " 1.");
+    private static final Family WRITES_PAUSED =
+            new Family(
+                    "portolan_dr_writes_paused",
+                    "1 while an enforced RPO pauses the application, otherwise 0.");
     private static final Family PHASE =
             new Family("portolan_dr_phase", "1 for the application's current phase.");
     private static final Family EPOCH =
@@ -94,6 +98,12 @@ final class RecoveryMetrics {
                 labels,
                 status.conditions().stream()
                         .noneMatch(condition -> condition.type().equals("DataIntact")));
+        samples.add(
+                WRITES_PAUSED,
+                labels,
+                status.conditions().stream()
+                        .anyMatch(condition ->
+                                condition.type().equals("WritesPaused") && condition.isTrue()));
         samples.add(EPOCH, labels, (double) status.epoch().value());
         for (ReplicaStatus replica : status.replicas()) {
             replica.cutTime()

@@ -5,6 +5,7 @@ import dev.portolan.model.resource.Json;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The rules under which the primary of a volume group renews its lease, the time-limited permission
@@ -14,14 +15,39 @@ import java.util.List;
  * @param version increases with each change of the terms, also across epochs
  * @param witnesses the agents of the replica members that vote
  * @param seconds the time for which the primary may write after it asked for the votes
+ * @param rpo present if the policy enforces its RPO
  */
 public record LeaseTerms(
         Epoch epoch,
         long version,
         ClusterName primary,
         List<VolumeGroup.Target> witnesses,
-        long seconds) {
+        long seconds,
+        Optional<EnforcedRpo> rpo) {
+    /**
+     * A further limit on writes: they pause before the newest snapshot that any of these replicas
+     * has confirmed is this old.
+     *
+     * @param replicas if there are none, writes stay paused
+     */
+    public record EnforcedRpo(long seconds, List<ClusterName> replicas) {
+        public EnforcedRpo {
+            replicas = Json.listOrEmpty(replicas);
+        }
+    }
+
+    /** Creates terms without an enforced RPO. */
+    public LeaseTerms(
+            Epoch epoch,
+            long version,
+            ClusterName primary,
+            List<VolumeGroup.Target> witnesses,
+            long seconds) {
+        this(epoch, version, primary, witnesses, seconds, Optional.empty());
+    }
+
     public LeaseTerms {
+        rpo = rpo == null ? Optional.empty() : rpo;
         witnesses = Json.listOrEmpty(witnesses);
         if (seconds < 1) {
             throw new IllegalArgumentException(

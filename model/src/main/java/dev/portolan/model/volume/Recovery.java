@@ -18,6 +18,8 @@ import java.util.Optional;
  * @param lostUntil the latest time at which the old primary can have written; empty until it is
  *     fenced
  * @param maxLossSeconds the time between those two, rounded up
+ * @param enforcedRpoSeconds the RPO that the old primary enforced for the new one, until {@code
+ *     lostUntil} reflects it
  * @param startTime the time at which the old primary was found not ready or was asked to stop
  * @param durationSeconds the time from the start until the new primary was writable, rounded up
  */
@@ -30,6 +32,7 @@ public record Recovery(
         Optional<Instant> lostAfter,
         Optional<Instant> lostUntil,
         Optional<Long> maxLossSeconds,
+        Optional<Long> enforcedRpoSeconds,
         Instant startTime,
         Optional<Long> durationSeconds) {
     public Recovery {
@@ -38,6 +41,7 @@ public record Recovery(
         lostAfter = lostAfter == null ? Optional.empty() : lostAfter;
         lostUntil = lostUntil == null ? Optional.empty() : lostUntil;
         maxLossSeconds = maxLossSeconds == null ? Optional.empty() : maxLossSeconds;
+        enforcedRpoSeconds = enforcedRpoSeconds == null ? Optional.empty() : enforcedRpoSeconds;
         durationSeconds = durationSeconds == null ? Optional.empty() : durationSeconds;
     }
 
@@ -50,6 +54,7 @@ public record Recovery(
                 to,
                 Epoch.NONE,
                 Generation.NONE,
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
@@ -68,6 +73,7 @@ public record Recovery(
                 lostAfter,
                 lostUntil,
                 maxLossSeconds,
+                enforcedRpoSeconds,
                 startTime,
                 durationSeconds);
     }
@@ -78,6 +84,14 @@ public record Recovery(
      * loss.
      */
     public Recovery failedOver(Instant snapshotTime) {
+        return failedOver(snapshotTime, Optional.empty());
+    }
+
+    /**
+     * Like {@link #failedOver(Instant)}, with the RPO that the old primary enforced for all that is
+     * lost.
+     */
+    public Recovery failedOver(Instant snapshotTime, Optional<Long> rpoSeconds) {
         return new Recovery(
                 RecoveryOperation.Type.Failover,
                 from,
@@ -87,6 +101,7 @@ public record Recovery(
                 lostAfter.filter(snapshotTime::isAfter).or(() -> Optional.of(snapshotTime)),
                 Optional.empty(),
                 Optional.empty(),
+                rpoSeconds,
                 startTime,
                 durationSeconds);
     }
@@ -102,26 +117,45 @@ public record Recovery(
                 lostAfter.filter(pointTime::isAfter).or(() -> Optional.of(pointTime)),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 startTime,
                 durationSeconds);
     }
 
     /** Closes the loss interval, if it is open, because no earlier primary can write any more. */
     public Recovery fencedAt(Instant now) {
-        if (lostAfter.isEmpty() || lostUntil.isPresent()) {
-            return this;
-        }
-        return new Recovery(
-                type,
-                from,
-                to,
-                epoch,
-                generation,
-                lostAfter,
-                Optional.of(now),
-                Optional.of(secondsBetween(lostAfter.get(), now)),
-                startTime,
-                durationSeconds);
+        return lostUntil.isPresent() ? this : withLostUntil(now, enforcedRpoSeconds);
+    }
+
+    /**
+     * Closes or shortens the loss interval by the enforced RPO, given the last snapshot that the
+     * new primary has confirmed.
+     */
+    public Recovery pausedAfter(Instant snapshotTime) {
+        return enforcedRpoSeconds
+                .map(snapshotTime::plusSeconds)
+                .map(paused ->
+                        withLostUntil(
+                                lostUntil.filter(paused::isAfter).orElse(paused), Optional.empty()))
+                .orElse(this);
+    }
+
+    private Recovery withLostUntil(Instant end, Optional<Long> rpoSeconds) {
+        return lostAfter
+                .map(start ->
+                        new Recovery(
+                                type,
+                                from,
+                                to,
+                                epoch,
+                                generation,
+                                lostAfter,
+                                Optional.of(end),
+                                Optional.of(secondsBetween(start, end)),
+                                rpoSeconds,
+                                startTime,
+                                durationSeconds))
+                .orElse(this);
     }
 
     /** Returns this move as completed: the new primary is writable. */
@@ -135,6 +169,7 @@ public record Recovery(
                         lostAfter,
                         lostUntil,
                         maxLossSeconds,
+                        enforcedRpoSeconds,
                         startTime,
                         Optional.of(secondsBetween(startTime, now)))
                 .fencedAt(now);

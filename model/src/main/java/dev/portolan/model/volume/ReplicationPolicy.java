@@ -17,10 +17,17 @@ public record ReplicationPolicy(String name, Spec spec) {
     public static final String KIND = "ReplicationPolicy";
 
     /**
+     * Snapshots are a second apart at best, so a shorter RPO would pause the writers most of the
+     * time.
+     */
+    private static final Duration MIN_ENFORCED_RPO = Duration.ofSeconds(3);
+
+    /**
      * The replication settings.
      *
      * @param rpo the recovery point objective: the maximum age of the latest copy, such as {@code
      *     5m}
+     * @param enforceRpo whether writers are paused before the latest copy is older than the RPO
      * @param replicas the number of copies in addition to the primary
      * @param spreadBy the failure domain that the primary and the copies must not share: {@code
      *     region}, {@code provider} or {@code cluster}
@@ -33,6 +40,7 @@ public record ReplicationPolicy(String name, Spec spec) {
      */
     public record Spec(
             String rpo,
+            boolean enforceRpo,
             int replicas,
             String spreadBy,
             Fencing fencing,
@@ -70,11 +78,23 @@ public record ReplicationPolicy(String name, Spec spec) {
                 throw new IllegalArgumentException(
                         "replicas must be 1 with csiAddons, but are " + replicas);
             }
+            if (enforceRpo && csiAddons.isPresent()) {
+                throw new IllegalArgumentException(
+                        "enforceRpo cannot be combined with csiAddons; remove one of them");
+            }
+            if (enforceRpo && DurationParser.parse(rpo).compareTo(MIN_ENFORCED_RPO) < 0) {
+                throw new IllegalArgumentException(
+                        "with enforceRpo, rpo must be at least "
+                                + MIN_ENFORCED_RPO.toSeconds()
+                                + "s, but is "
+                                + rpo);
+            }
         }
 
         public Spec withCsiAddons(Optional<CsiAddons> newCsiAddons) {
             return new Spec(
                     rpo,
+                    enforceRpo && newCsiAddons.isEmpty(),
                     newCsiAddons.isPresent() ? 1 : replicas,
                     spreadBy,
                     fencing,

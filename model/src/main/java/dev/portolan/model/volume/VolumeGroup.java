@@ -266,9 +266,14 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
      * @param version the version of the terms in use; the agent never uses a lower one again
      * @param seconds the duration of a lease under those terms
      * @param request a random number that asks for the control cluster's vote, or 0
+     * @param paused the reason why the enforced RPO pauses the writers; otherwise empty
      */
-    public record LeaseStatus(long version, long seconds, long request) {
-        public static final LeaseStatus NONE = new LeaseStatus(0, 0, 0);
+    public record LeaseStatus(long version, long seconds, long request, String paused) {
+        public static final LeaseStatus NONE = new LeaseStatus(0, 0, 0, "");
+
+        public LeaseStatus {
+            paused = paused == null ? "" : paused;
+        }
     }
 
     /**

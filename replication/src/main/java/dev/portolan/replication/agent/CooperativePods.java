@@ -1,6 +1,6 @@
 package dev.portolan.replication.agent;
 
-import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -20,10 +20,13 @@ final class CooperativePods implements PodFence {
     }
 
     @Override
-    public void extend(GroupClaims group, Supplier<Duration> remaining) {}
+    public void extend(GroupClaims group, Supplier<Allowance> remaining) {}
 
     @Override
-    public void admit(GroupClaims group, Supplier<Duration> remaining) {}
+    public void admit(GroupClaims group, Supplier<Allowance> remaining) {}
+
+    @Override
+    public void expire(GroupClaims group) {}
 
     @Override
     public boolean drain(GroupClaims group) {
@@ -40,7 +43,15 @@ final class CooperativePods implements PodFence {
 
     @Override
     public Frozen freeze(GroupClaims group) {
-        return () -> {};
+        return new Frozen() {
+            @Override
+            public List<Long> processes() {
+                return List.of();
+            }
+
+            @Override
+            public void close() {}
+        };
     }
 
     @Override

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /**
  * Sends the newest snapshot (generation) of a volume group from the primary, the member cluster
@@ -36,6 +37,7 @@ final class GenerationReplicator {
     private final AgentNetwork network;
     private final VolumeAgentOptions options;
     private final GenerationSender sender;
+    private final BiConsumer<ClusterName, GenerationManifest> onStored;
 
     /** Guarded by this. */
     private final Map<ClusterName, TargetProgress> progressByTarget = new TreeMap<>();
@@ -49,11 +51,16 @@ final class GenerationReplicator {
         private long endedAtNanos;
     }
 
+    /**
+     * @param onStored is told of each generation that a target has stored
+     */
     GenerationReplicator(
             ClusterName self,
             GenerationStore store,
             AgentNetwork network,
-            VolumeAgentOptions options) {
+            VolumeAgentOptions options,
+            BiConsumer<ClusterName, GenerationManifest> onStored) {
+        this.onStored = onStored;
         this.store = store;
         this.network = network;
         this.options = options;
@@ -115,6 +122,7 @@ final class GenerationReplicator {
             GenerationSender.TransferStats stats =
                     sender.send(socket, target.member(), store, pin.manifest(), epoch);
             sent = pin.manifest().id();
+            onStored.accept(target.member(), pin.manifest());
             LOG.debug(
                     "event=generation-sent group={} id={} to={} pages={} bytes={}",
                     store.group(),

@@ -96,7 +96,13 @@ final class GroupAgent {
         storageSnapshotter =
                 new StorageSnapshotter(
                         environment, pods, snapshotter, store, lock, this::isServingIn);
-        replicator = new GenerationReplicator(self, generations.store(), ports.network(), options);
+        replicator =
+                new GenerationReplicator(
+                        self,
+                        generations.store(),
+                        ports.network(),
+                        options,
+                        gate::recordReplicated);
         var parts =
                 new GroupParts(
                         directory, gate, ledger, volumes, pods, generations, imported, replicator);

@@ -1,7 +1,7 @@
 package dev.portolan.replication.agent;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.replication.pages.PageBudget;
+import dev.portolan.replication.pages.StoreBudget;
 
 /**
  * The collaborators and settings that all volume groups of one agent share.
@@ -14,7 +14,7 @@ record GroupEnvironment(
         AgentPorts ports,
         MemberWriteGate gate,
         VolumeAgentOptions options,
-        PageBudget budget,
+        StoreBudget budget,
         int receiverPort,
         int witnessPort) {
     String node() {

@@ -5,6 +5,9 @@ import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupHost;
 import dev.portolan.replication.generation.WritePause;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +19,7 @@ import java.util.Optional;
  * that act need the lock of the {@link GroupAgent}.
  */
 final class GroupPods {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupPods.class);
     private static final Duration HOOK_RETRY_INTERVAL = Duration.ofSeconds(5);
 
     private final AgentPorts ports;
@@ -26,6 +30,9 @@ final class GroupPods {
     private long nextHookRetryNanos;
     private volatile boolean draining;
     private boolean holdingMounts;
+
+    /** Belongs to the thread of {@link #armWatchdog}. */
+    private boolean paused;
 
     /** The epoch whose promotion needed the workload's pod. */
     private volatile Optional<Epoch> awaitedIn = Optional.empty();
@@ -41,7 +48,18 @@ final class GroupPods {
 
     void armWatchdog() {
         if (gate.remainingLease().isPositive()) {
-            fence.extend(claims(), gate::remainingLease);
+            fence.extend(claims(), gate::allowance);
+        } else if (gate.hasLeaseLapsed()) {
+            fence.expire(claims());
+        }
+        Optional<String> reason = gate.pauseReason();
+        if (reason.isPresent() != paused) {
+            paused = reason.isPresent();
+            LOG.warn(
+                    "event=enforced-rpo group={} paused={} reason=\"{}\"",
+                    claims().name(),
+                    paused,
+                    reason.orElse("the replicas have caught up"));
         }
     }
 
@@ -65,7 +83,7 @@ final class GroupPods {
                 .ifPresent(host ->
                         gate.tryWrite(epoch -> {
                             if (epoch.equals(host.writer())) {
-                                fence.admit(claims, gate::remainingLease);
+                                fence.admit(claims, gate::allowance);
                             }
                         }));
     }
@@ -139,10 +157,15 @@ final class GroupPods {
         boolean runs = gate.fence().ledger().isWriter() && !spec.workload().scaledToZero();
         hooks.configure(spec.workload().hooks().filter(_ -> runs));
         long nowNanos = ports.clock().nanos().getAsLong();
-        if (nowNanos - nextHookRetryNanos >= 0) {
+        if (nowNanos - nextHookRetryNanos >= 0 && canRunHooks()) {
             nextHookRetryNanos = nowNanos + HOOK_RETRY_INTERVAL.toNanos();
             hooks.finish(claims());
         }
+    }
+
+    /** A command in a frozen pod would only delay the snapshot that thaws it. */
+    private boolean canRunHooks() {
+        return gate.pauseReason().isEmpty();
     }
 
     String hookProblem() {
@@ -169,18 +192,21 @@ final class GroupPods {
      * on the same thread.
      */
     WritePause.Paused pause() {
-        boolean prepared = hooks.prepare(claims());
+        boolean prepared = canRunHooks() && hooks.prepare(claims());
         WritePause.Paused closedGate = gate.pauseWrites();
         try {
             PodFence.Frozen frozen = fence.freeze(claims());
             return WritePause.paused(
                     closedGate.since(),
                     prepared,
+                    Optional.of(frozen.processes()),
                     () -> {
                         try (closedGate) {
                             frozen.close();
                         }
-                        hooks.finish(claims());
+                        if (canRunHooks()) {
+                            hooks.finish(claims());
+                        }
                     });
         } catch (RuntimeException e) {
             closedGate.close();

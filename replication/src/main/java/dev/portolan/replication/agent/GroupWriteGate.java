@@ -1,7 +1,9 @@
 package dev.portolan.replication.agent;
 
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.WriteGate;
+import dev.portolan.replication.generation.GenerationManifest;
 import dev.portolan.replication.generation.WritePause;
 
 import java.time.Duration;
@@ -54,6 +56,35 @@ final class GroupWriteGate {
                 .minus(writeMargin);
     }
 
+    /** Returns the times for which the pods may live, and may write. */
+    PodFence.Allowance allowance() {
+        return new PodFence.Allowance(
+                remainingLease(),
+                fence.remainingRpo(clock.nanos().getAsLong(), clock.wall().instant())
+                        .map(left -> left.minus(writeMargin)));
+    }
+
+    /**
+     * Returns true if this process has held the writer's lease, and has not been able to renew it.
+     */
+    boolean hasLeaseLapsed() {
+        WriteFence current = fence;
+        return current.ledger().isWriter()
+                && current.lease().isPresent()
+                && current.remaining(clock.nanos().getAsLong(), clock.wall().instant())
+                                .compareTo(writeMargin)
+                        <= 0;
+    }
+
+    Optional<String> pauseReason() {
+        return fence.pauseReason(clock.nanos().getAsLong(), clock.wall().instant(), writeMargin);
+    }
+
+    void recordReplicated(ClusterName replica, GenerationManifest snapshot) {
+        var now = new LeaseVotes.Moment(clock.nanos().getAsLong(), clock.wall().instant());
+        update(current -> current.withReplicated(replica, snapshot, now));
+    }
+
     WriteGate.Permit tryWrite(WriteGate.EpochWrite write) {
         try {
             if (!lock.readLock().tryLock(freezeTimeout.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -67,7 +98,7 @@ final class GroupWriteGate {
             return new WriteGate.Denied("interrupted while waiting for a snapshot to finish");
         }
         try {
-            Optional<String> denial = denialReason();
+            Optional<String> denial = denialReason().or(this::pauseReason);
             if (denial.isPresent()) {
                 return new WriteGate.Denied(denial.get());
             }

@@ -41,7 +41,11 @@ final class HostedGroup implements AutoCloseable {
         agent = new GroupAgent(environment, ledger, directory, store);
         toNextHost =
                 new GenerationReplicator(
-                        environment.self(), store, ports.network(), environment.options());
+                        environment.self(),
+                        store,
+                        ports.network(),
+                        environment.options(),
+                        (_, _) -> {});
         leaseLoops = newLoops();
         dataLoops = newLoops();
         leaseLoops.repeat("lease", agent.leaseRenewer()::followTerms);
@@ -65,7 +69,15 @@ final class HostedGroup implements AutoCloseable {
                 "claims",
                 pollInterval.multipliedBy(POLLS_PER_CLAIM_CHECK),
                 agent.volumes()::observeClaims);
-        dataLoops.every("reconcile", pollInterval, agent::reconcile);
+        dataLoops.every(
+                "reconcile",
+                pollInterval,
+                () -> {
+                    // A large store takes minutes to load, for which neither its lease nor another
+                    // group may wait.
+                    store.load();
+                    agent.reconcile();
+                });
         environment
                 .ports()
                 .node()
@@ -89,6 +101,14 @@ final class HostedGroup implements AutoCloseable {
     private void runStorageSnapshots(StorageSnapshots storage) {
         agent.desired()
                 .ifPresent(group -> agent.storageSnapshotter().run(storage, GroupClaims.of(group)));
+    }
+
+    /**
+     * Returns true once the generations are known. Until then the agent gets no spec, and so
+     * reports no status.
+     */
+    boolean isLoaded() {
+        return store.isLoaded();
     }
 
     GroupAgent agent() {

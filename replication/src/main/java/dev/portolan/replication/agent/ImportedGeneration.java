@@ -8,7 +8,7 @@ import dev.portolan.replication.generation.DurableFileOps;
 import dev.portolan.replication.generation.GenerationStore;
 import dev.portolan.replication.mover.ReceiverPolicy;
 import dev.portolan.replication.mover.TransferHello;
-import dev.portolan.replication.pages.PageBudget;
+import dev.portolan.replication.pages.StoreBudget;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,14 +29,14 @@ final class ImportedGeneration {
     private record Open(Path directory, GenerationStore store) {}
 
     private final Path groupDirectory;
-    private final PageBudget budget;
+    private final StoreBudget budget;
 
     // All guarded by this. An earlier process may have left a store.
     private Optional<Open> open = Optional.empty();
     private boolean mayHaveLeftovers = true;
     private boolean closed;
 
-    ImportedGeneration(Path groupDirectory, PageBudget budget) {
+    ImportedGeneration(Path groupDirectory, StoreBudget budget) {
         this.groupDirectory = groupDirectory;
         this.budget = budget;
     }

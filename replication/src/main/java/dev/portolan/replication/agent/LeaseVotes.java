@@ -4,8 +4,10 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.model.volume.VolumeGroup;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,18 +19,27 @@ import java.util.Optional;
  * the controller must seal, and that voter was asked before it was sealed. Immutable.
  *
  * @param requests the recent requests for the control cluster's vote, oldest first
+ * @param replicated the time of the newest snapshot that each replica has confirmed, for an
+ *     enforced RPO
  */
 record LeaseVotes(
         Optional<Moment> control,
         Map<ClusterName, Moment> witnesses,
-        List<ControlRequest> requests) {
-    static final LeaseVotes NONE = new LeaseVotes(Optional.empty(), Map.of(), List.of());
+        List<ControlRequest> requests,
+        Map<ClusterName, Moment> replicated) {
+    static final LeaseVotes NONE = new LeaseVotes(Optional.empty(), Map.of(), List.of(), Map.of());
 
     /** More than the requests that are made during one lease. */
     private static final int MAX_REQUESTS = 8;
 
     /** A reading of both local clocks. */
     record Moment(long nanos, Instant wall) {
+        /** Returns the greater of the ages on the two clocks. */
+        Duration age(long nowNanos, Instant now) {
+            return Collections.max(
+                    List.of(Duration.ofNanos(nowNanos - nanos), Duration.between(wall, now)));
+        }
+
         Moment later(Moment other) {
             return other.nanos - nanos > 0 ? other : this;
         }
@@ -42,7 +53,7 @@ record LeaseVotes(
                 new ArrayList<>(
                         requests.subList(requests.size() < MAX_REQUESTS ? 0 : 1, requests.size()));
         recent.add(request);
-        return new LeaseVotes(control, witnesses, recent);
+        return new LeaseVotes(control, witnesses, recent, replicated);
     }
 
     /** Counts the control cluster's vote. Ignores a token that this process did not send. */
@@ -50,7 +61,7 @@ record LeaseVotes(
         for (ControlRequest request : requests) {
             if (request.token() == token) {
                 Moment asked = control.map(request.asked()::later).orElse(request.asked());
-                return new LeaseVotes(Optional.of(asked), witnesses, requests);
+                return new LeaseVotes(Optional.of(asked), witnesses, requests, replicated);
             }
         }
         return this;
@@ -59,7 +70,13 @@ record LeaseVotes(
     LeaseVotes withWitnessVote(ClusterName witness, Moment asked) {
         var next = new HashMap<>(witnesses);
         next.merge(witness, asked, Moment::later);
-        return new LeaseVotes(control, next, requests);
+        return new LeaseVotes(control, next, requests, replicated);
+    }
+
+    LeaseVotes withReplicated(ClusterName replica, Moment snapshotTime) {
+        var next = new HashMap<>(replicated);
+        next.merge(replica, snapshotTime, Moment::later);
+        return new LeaseVotes(control, witnesses, requests, next);
     }
 
     /** Returns the latest time since which a majority of the voters has granted a request. */

@@ -154,7 +154,9 @@ final class NodeGroups implements AutoCloseable {
 
     private void follow(GroupName name, VolumeGroup cached) {
         HostedGroup running = hosted.get(name);
-        if (running != null
+        if (running != null && !running.isLoaded()) {
+            running.agent().leaseRenewer().observe(cached.spec());
+        } else if (running != null
                 && isHost(cached)
                 && running.isReplicaOfEarlierApplication(cached.spec())) {
             // This member missed the end of that protection.
@@ -182,7 +184,7 @@ final class NodeGroups implements AutoCloseable {
                 retained.revive(name, current.spec().epoch());
             }
             var file = new LedgerFile(directory(name));
-            store(name); // creates the directory
+            store(name).load();
             Optional<EpochLedger> stored = ledgers.read(directory(name));
             if (stored.isEmpty() && ledgers.report(name, directory(name))) {
                 return;
@@ -300,6 +302,7 @@ final class NodeGroups implements AutoCloseable {
             pods.release(claims);
         }
         ledger.ifPresent(environment.gate()::unregister);
+        store(name).load();
         retained.retain(
                 store(name),
                 directory(name),
@@ -334,12 +337,15 @@ final class NodeGroups implements AutoCloseable {
         GroupName name = hello.group();
         HostedGroup group = hosted.get(name);
         if (group != null) {
-            return group.agent().admit(hello);
+            return group.isLoaded()
+                    ? group.agent().admit(hello)
+                    : new ReceiverPolicy.Refused(environment.self() + " is still loading " + name);
         }
         if (!hello.sender().equals(environment.self()) || !requested.contains(name)) {
             return new ReceiverPolicy.Refused(
                     environment.self() + " has no VolumeGroup for " + name + " on this node");
         }
+        store(name).load();
         return new ReceiverPolicy.Admitted(
                 store(name),
                 staged -> {
@@ -353,7 +359,8 @@ final class NodeGroups implements AutoCloseable {
 
     /** Returns the generations of a group that this node hosts. Thread-safe. */
     Optional<GenerationStore> hostedStore(GroupName name) {
-        return Optional.ofNullable(stores.get(name)).filter(_ -> hosted.containsKey(name));
+        return Optional.ofNullable(stores.get(name))
+                .filter(store -> hosted.containsKey(name) && store.isLoaded());
     }
 
     private Optional<Instant> downSince(String node) {
@@ -374,7 +381,7 @@ final class NodeGroups implements AutoCloseable {
 
     private GenerationStore store(GroupName name) {
         return stores.computeIfAbsent(
-                name, _ -> GenerationStore.open(name, directory(name), environment.budget()));
+                name, _ -> new GenerationStore(name, directory(name), environment.budget()));
     }
 
     private Path directory(GroupName name) {

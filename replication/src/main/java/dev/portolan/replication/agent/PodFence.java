@@ -1,6 +1,7 @@
 package dev.portolan.replication.agent;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -25,8 +26,19 @@ public interface PodFence {
     record Pods(
             boolean present, boolean idle, boolean waiting, boolean running, String unguarded) {}
 
+    /**
+     * The time that a group's pods have left.
+     *
+     * @param lease the time until they are killed
+     * @param writes with an enforced RPO, the time until they are frozen
+     */
+    record Allowance(Duration lease, Optional<Duration> writes) {}
+
     /** A freeze of pods, which ends when it is closed. */
     interface Frozen extends AutoCloseable {
+        /** Returns the IDs of the frozen processes. */
+        List<Long> processes();
+
         @Override
         void close();
     }
@@ -34,19 +46,26 @@ public interface PodFence {
     Pods inspect(GroupClaims group);
 
     /**
-     * Sets the time after which the pods are killed, even if the agent has died. Needs no API
-     * server.
+     * Sets the times after which the pods are frozen and killed, even if the agent has died. Needs
+     * no API server.
      *
      * @param remaining the time left; called after the fence has read its clock, so that a stall of
-     *     the agent cannot extend it. If it is not positive, the earlier deadline stays.
+     *     the agent cannot extend it. If the lease is not positive, the earlier deadlines stay.
      */
-    void extend(GroupClaims group, Supplier<Duration> remaining);
+    void extend(GroupClaims group, Supplier<Allowance> remaining);
 
     /**
      * Like {@link #extend}, and lets waiting pods start. A pod that uses several groups starts once
      * all of them have admitted it.
      */
-    void admit(GroupClaims group, Supplier<Duration> remaining);
+    void admit(GroupClaims group, Supplier<Allowance> remaining);
+
+    /**
+     * Kills the pods now that their lease has ended, as the node's clock may not show after a pause
+     * of its virtual machine. Pods that could restart without passing the gate are frozen instead,
+     * until the next {@link #extend}. Does not wait.
+     */
+    void expire(GroupClaims group);
 
     /**
      * Asks running pods to terminate within their grace period, and returns true once they have.

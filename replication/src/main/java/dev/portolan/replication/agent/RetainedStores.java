@@ -18,6 +18,7 @@ import dev.portolan.replication.generation.DurableFileOps;
 import dev.portolan.replication.generation.GenerationId;
 import dev.portolan.replication.generation.GenerationManifest;
 import dev.portolan.replication.generation.GenerationStore;
+import dev.portolan.replication.pages.NamespaceShares;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +35,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -86,7 +88,8 @@ final class RetainedStores {
             Marker marker,
             BackgroundTransfer transfer,
             Set<GenerationId> delivered,
-            AtomicBoolean handedOver) {}
+            AtomicBoolean handedOver,
+            NamespaceShares.Account disk) {}
 
     private final GroupEnvironment environment;
     private final MemberVolumeApi api;
@@ -224,13 +227,20 @@ final class RetainedStores {
                     StandardCopyOption.ATOMIC_MOVE);
             DurableFileOps.sync(home);
         }
+        NamespaceShares.Account disk =
+                environment
+                        .budget()
+                        .disk()
+                        .open(GroupName.parse(marker.copy().group()).namespace());
+        disk.set(marker.copy().bytes());
         entries.put(
                 marker.name(),
                 new Entry(
                         marker,
                         new BackgroundTransfer(environment),
                         ConcurrentHashMap.newKeySet(),
-                        new AtomicBoolean()));
+                        new AtomicBoolean(),
+                        disk));
     }
 
     boolean canRevive(GroupName group, Epoch epoch) {
@@ -274,7 +284,7 @@ final class RetainedStores {
             }
             Files.deleteIfExists(home);
             Files.move(directoryOf(marker), home, StandardCopyOption.ATOMIC_MOVE);
-            entries.remove(marker.name());
+            Objects.requireNonNull(entries.remove(marker.name())).disk().close();
             DurableFileOps.sync(dataDirectory);
             Files.delete(home.resolve(MARKER));
             DurableFileOps.sync(home);
@@ -392,7 +402,7 @@ final class RetainedStores {
         } catch (IOException e) {
             throw new ReplicationException("cannot delete " + directoryOf(marker), e);
         }
-        entries.remove(marker.name());
+        Objects.requireNonNull(entries.remove(marker.name())).disk().close();
         LOG.info(
                 "event=copy-purged group={} copy={} reason=\"{}\"",
                 marker.copy().group(),

@@ -7,7 +7,7 @@ import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.generation.GenerationStore;
 import dev.portolan.replication.lease.WitnessServer;
 import dev.portolan.replication.mover.GenerationReceiver;
-import dev.portolan.replication.pages.PageBudget;
+import dev.portolan.replication.pages.StoreBudget;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -106,7 +106,7 @@ public final class VolumeAgent implements AutoCloseable {
                                 ports,
                                 gate,
                                 options,
-                                PageBudget.ofHeap(),
+                                StoreBudget.of(dataDirectory),
                                 network.advertisedPort(transfers),
                                 network.advertisedPort(votes)),
                         dataDirectory);

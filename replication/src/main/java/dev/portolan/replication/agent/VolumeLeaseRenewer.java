@@ -81,7 +81,7 @@ final class VolumeLeaseRenewer implements AutoCloseable {
     VolumeGroup.LeaseStatus report() {
         long token = tokens.nextLong(1, TOKEN_BOUND);
         gate.update(fence -> fence.withControlRequestIfDue(token, now()));
-        return gate.fence().leaseStatus();
+        return gate.fence().leaseStatus(gate.pauseReason().orElse(""));
     }
 
     /** Counts the control cluster's vote in a spec that was just read. */

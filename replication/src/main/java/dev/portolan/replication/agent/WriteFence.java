@@ -4,10 +4,12 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.generation.GenerationManifest;
 import dev.portolan.replication.lease.WitnessVote;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.Optional;
 
 /**
@@ -32,9 +34,7 @@ public record WriteFence(
     /** A renewed lease, with its start on both local clocks. */
     public record Lease(Epoch epoch, long startNanos, Instant startTime, Duration duration) {
         private Duration age(long nanos, Instant wall) {
-            Duration monotonicAge = Duration.ofNanos(nanos - startNanos);
-            Duration wallAge = Duration.between(startTime, wall);
-            return monotonicAge.compareTo(wallAge) > 0 ? monotonicAge : wallAge;
+            return new LeaseVotes.Moment(startNanos, startTime).age(nanos, wall);
         }
 
         private boolean endsAfter(Lease other) {
@@ -88,10 +88,11 @@ public record WriteFence(
      * Returns the report that confirms the terms and carries the latest request to the control
      * cluster.
      */
-    VolumeGroup.LeaseStatus leaseStatus() {
+    VolumeGroup.LeaseStatus leaseStatus(String paused) {
         long request = votes.requests().isEmpty() ? 0 : votes.requests().getLast().token();
         return terms().map(terms ->
-                        new VolumeGroup.LeaseStatus(terms.version(), terms.seconds(), request))
+                        new VolumeGroup.LeaseStatus(
+                                terms.version(), terms.seconds(), request, paused))
                 .orElse(VolumeGroup.LeaseStatus.NONE);
     }
 
@@ -118,6 +119,68 @@ public record WriteFence(
                             : this;
             case WitnessVote.Refused _ -> this;
         };
+    }
+
+    /** Records that a replica has durably stored a snapshot of this epoch. */
+    WriteFence withReplicated(
+            ClusterName replica, GenerationManifest snapshot, LeaseVotes.Moment now) {
+        long ageNanos =
+                Math.max(0, Duration.between(snapshot.snapshotTime(), now.wall()).toNanos());
+        return snapshot.id().epoch().equals(ledger.epochSeen())
+                ? counting(
+                        votes.withReplicated(
+                                replica,
+                                new LeaseVotes.Moment(
+                                        now.nanos() - ageNanos, snapshot.snapshotTime())))
+                : this;
+    }
+
+    /**
+     * Returns the time until a write would exceed the enforced RPO, or empty if the terms have
+     * none.
+     */
+    Optional<Duration> remainingRpo(long nanos, Instant wall) {
+        return ledger.terms()
+                .flatMap(LeaseTerms::rpo)
+                .map(rpo ->
+                        rpo.replicas().stream()
+                                .map(replica -> remainingRpo(rpo, replica, nanos, wall))
+                                .min(Comparator.naturalOrder())
+                                .orElse(Duration.ZERO));
+    }
+
+    private Duration remainingRpo(
+            LeaseTerms.EnforcedRpo rpo, ClusterName replica, long nanos, Instant wall) {
+        LeaseVotes.Moment snapshotTime = votes.replicated().get(replica);
+        return snapshotTime == null
+                ? Duration.ZERO
+                : Duration.ofSeconds(rpo.seconds()).minus(snapshotTime.age(nanos, wall));
+    }
+
+    /** Returns the reason why the enforced RPO pauses a writer. Snapshots go on meanwhile. */
+    Optional<String> pauseReason(long nanos, Instant wall, Duration margin) {
+        return ledger.terms()
+                .flatMap(LeaseTerms::rpo)
+                .filter(_ -> ledger.isWriter())
+                .flatMap(rpo ->
+                        rpo.replicas().isEmpty()
+                                ? Optional.of(
+                                        "writes are paused until a replica has a snapshot within"
+                                            + " the RPO of "
+                                                + rpo.seconds()
+                                                + " s")
+                                : rpo.replicas().stream()
+                                        .filter(replica ->
+                                                remainingRpo(rpo, replica, nanos, wall)
+                                                                .compareTo(margin)
+                                                        <= 0)
+                                        .findFirst()
+                                        .map(replica ->
+                                                "writes are paused until "
+                                                        + replica
+                                                        + " confirms a snapshot within the RPO of "
+                                                        + rpo.seconds()
+                                                        + " s"));
     }
 
     /**

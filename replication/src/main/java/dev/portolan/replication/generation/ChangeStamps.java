@@ -1,9 +1,12 @@
 package dev.portolan.replication.generation;
 
 import dev.portolan.replication.linux.FileStatus;
+import dev.portolan.replication.pages.NamespaceShares;
 
+import java.io.IOException;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * The inode number and ctime of the files that a scan has read, by their position in its manifest.
@@ -25,10 +28,29 @@ import java.util.Arrays;
 final class ChangeStamps {
     static final Duration SETTLE_TIME = Duration.ofSeconds(1);
 
+    static final int EXT4 = 0xef53;
+    private static final int XFS = 0x58465342;
+    private static final int BTRFS = 0x9123683e;
     private static final long SECOND_NANOS = 1_000_000_000;
 
-    /** Two values for each entry. An entry without a stamp has zeros. */
-    private long[] stamps = new long[0];
+    private static final int CHUNK_ENTRIES = 512;
+    private static final int CHUNK_BYTES = 2 * CHUNK_ENTRIES * Long.BYTES;
+
+    private final NamespaceShares.Account heap;
+
+    /** The identity and the ctime of each entry. An entry without a stamp has no ctime. */
+    private final List<long[]> chunks = new ArrayList<>();
+
+    ChangeStamps(NamespaceShares.Account heap) {
+        this.heap = heap;
+    }
+
+    /**
+     * @param fileSystem a magic number of statfs(2)
+     */
+    static boolean areReliableOn(int fileSystem) {
+        return fileSystem == EXT4 || fileSystem == XFS || fileSystem == BTRFS;
+    }
 
     /**
      * Returns true if any later write will change the ctime, given a clock read before the stat.
@@ -39,28 +61,60 @@ final class ChangeStamps {
         return status.changeNanos() + truncation + SETTLE_TIME.toNanos() < fileClockNanos;
     }
 
-    void record(int ordinal, FileStatus status) {
-        if (2 * ordinal >= stamps.length) {
-            stamps = Arrays.copyOf(stamps, 2 * (ordinal + ordinal / 4 + 64));
-        }
-        stamps[2 * ordinal] = identity(status);
-        stamps[2 * ordinal + 1] = status.changeNanos();
+    /** Records an entry's inode and, if {@code stamped}, its ctime. */
+    void record(int ordinal, FileStatus status, boolean stamped) throws IOException {
+        set(ordinal, identity(status), stamped ? status.changeNanos() : 0);
+    }
+
+    /** Takes over what another scan has recorded for an entry. */
+    void copy(int ordinal, ChangeStamps from, int fromOrdinal) throws IOException {
+        set(ordinal, from.get(fromOrdinal, 0), from.get(fromOrdinal, 1));
     }
 
     boolean matches(int ordinal, FileStatus status) {
-        return 2 * ordinal < stamps.length
-                && stamps[2 * ordinal] == identity(status)
-                && stamps[2 * ordinal + 1] == status.changeNanos();
+        return get(ordinal, 1) != 0
+                && get(ordinal, 0) == identity(status)
+                && get(ordinal, 1) == status.changeNanos();
+    }
+
+    /** Returns the entry's inode number, modulo 2^32. */
+    int inode(int ordinal) {
+        return (int) get(ordinal, 0);
+    }
+
+    /** Returns a number above the position of every recorded entry. */
+    int limit() {
+        return chunks.size() * CHUNK_ENTRIES;
+    }
+
+    long heapBytes() {
+        return (long) chunks.size() * CHUNK_BYTES;
     }
 
     /** Forgets every {@code period}th stamp, starting with the entry {@code first}. */
-    void expire(int first, int period) {
-        for (int i = 2 * first; i < stamps.length; i += 2 * period) {
-            stamps[i] = 0;
-            stamps[i + 1] = 0;
+    void expire(int first, int period) throws IOException {
+        for (int ordinal = first; ordinal < limit(); ordinal += period) {
+            set(ordinal, 0, 0);
         }
     }
 
+    private long get(int ordinal, int field) {
+        return ordinal < limit()
+                ? chunks.get(ordinal / CHUNK_ENTRIES)[2 * (ordinal % CHUNK_ENTRIES) + field]
+                : 0;
+    }
+
+    private void set(int ordinal, long identity, long changeNanos) throws IOException {
+        while (ordinal >= limit()) {
+            heap.take(CHUNK_BYTES);
+            chunks.add(new long[2 * CHUNK_ENTRIES]);
+        }
+        long[] chunk = chunks.get(ordinal / CHUNK_ENTRIES);
+        chunk[2 * (ordinal % CHUNK_ENTRIES)] = identity;
+        chunk[2 * (ordinal % CHUNK_ENTRIES) + 1] = changeNanos;
+    }
+
+    /** A device number has 32 bits, so the lower half is that of the inode number. */
     private static long identity(FileStatus status) {
         return status.inode() ^ Long.reverse(status.fileSystem());
     }

@@ -8,6 +8,9 @@ import java.util.List;
 /**
  * The place of an entry in a volume group: a claim's name, then the names below the volume's root.
  * It cannot escape the volume. The order is depth first, with names in byte order.
+ *
+ * <p>A large file has an entry for each <em>segment</em> with data, so that no entry takes much
+ * heap. The first always exists.
  */
 public final class EntryPath implements Comparable<EntryPath> {
     /** NUL sorts before every byte of a name, so a directory's content directly follows it. */
@@ -16,8 +19,10 @@ public final class EntryPath implements Comparable<EntryPath> {
     private final String joined;
     private final String name;
     private final int depth;
+    private final long segment;
 
-    private EntryPath(String joined, String name, int depth) {
+    private EntryPath(String joined, String name, int depth, long segment) {
+        this.segment = segment;
         this.joined = joined;
         this.name = name;
         this.depth = depth;
@@ -39,7 +44,7 @@ public final class EntryPath implements Comparable<EntryPath> {
     }
 
     static EntryPath root(String claim) {
-        return new EntryPath(claim, claim, 0);
+        return new EntryPath(claim, claim, 0, 0);
     }
 
     /** Parses the output of {@link #encoded}. */
@@ -53,7 +58,35 @@ public final class EntryPath implements Comparable<EntryPath> {
     }
 
     EntryPath child(String childName) {
-        return new EntryPath(joined + SEPARATOR + childName, childName, depth + 1);
+        return new EntryPath(joined + SEPARATOR + childName, childName, depth + 1, 0);
+    }
+
+    /** Returns the directory above a path that is not a volume's root. */
+    EntryPath parent() {
+        String above = joined.substring(0, joined.length() - name.length() - 1);
+        return new EntryPath(
+                above, above.substring(above.lastIndexOf(SEPARATOR) + 1), depth - 1, 0);
+    }
+
+    long segment() {
+        return segment;
+    }
+
+    EntryPath withSegment(long number) {
+        return number == segment ? this : new EntryPath(joined, name, depth, number);
+    }
+
+    /** Returns true if another path is this one, a segment of its file, or below it. */
+    boolean contains(EntryPath other) {
+        return other.joined.startsWith(joined)
+                && (other.depth == depth
+                        ? other.joined.length() == joined.length()
+                        : other.joined.startsWith(SEPARATOR, joined.length()));
+    }
+
+    /** Returns the heap that the path takes as an element of a collection. */
+    long heapBytes() {
+        return 192L + joined.length() + name.length();
     }
 
     String encoded() {
@@ -76,17 +109,20 @@ public final class EntryPath implements Comparable<EntryPath> {
 
     @Override
     public int compareTo(EntryPath other) {
-        return joined.compareTo(other.joined);
+        int order = joined.compareTo(other.joined);
+        return order != 0 ? order : Long.compare(segment, other.segment);
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof EntryPath path && joined.equals(path.joined);
+        return other instanceof EntryPath path
+                && joined.equals(path.joined)
+                && segment == path.segment;
     }
 
     @Override
     public int hashCode() {
-        return joined.hashCode();
+        return joined.hashCode() + Long.hashCode(segment);
     }
 
     @Override

@@ -8,8 +8,8 @@ import dev.portolan.replication.linux.OpenFile;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Reflinks of the large files that changed, which are made during a snapshot's pause and read after
@@ -22,11 +22,7 @@ final class FileClones implements AutoCloseable {
     /** Each clone holds a descriptor. */
     static final int MAX_CLONES = 1024;
 
-    /** A clone whose manifest entry, at the position {@code ordinal}, still lacks its pages. */
-    record Pending(
-            OpenFile file, long sizeBytes, boolean sparse, int ordinal, PageDigests previous) {}
-
-    private final List<Pending> pending = new ArrayList<>();
+    private final Map<EntryPath, FileDigester.Source> pending = new HashMap<>();
     private final Closer files = Closer.create();
 
     /** Returns a clone that this object closes, or null if the file has to be read now. */
@@ -38,37 +34,25 @@ final class FileClones implements AutoCloseable {
         return clone;
     }
 
-    void defer(Pending clone) {
-        pending.add(clone);
+    /** Keeps a clone, whose manifest entry still lacks its pages. */
+    void defer(FileDigester.Source clone) {
+        pending.put(clone.path(), clone);
     }
 
-    boolean isEmpty() {
-        return pending.isEmpty();
-    }
-
-    /** Copies the entries of a draft into a manifest, and reads the clones to complete theirs. */
-    void complete(FileDigester digester, ManifestReader draft, ManifestWriter manifest)
+    /** Reads the clone of a path, and writes its entries. Returns false if the path has none. */
+    boolean complete(
+            EntryPath path, FileDigester digester, ManifestReader previous, ManifestWriter manifest)
             throws IOException {
-        for (Pending each : pending) {
-            while (draft.next() && draft.ordinal() < each.ordinal()) {
-                manifest.copy(draft);
-            }
-            try (OpenFile file = each.file()) {
-                PageDigests pages =
-                        digester.read(file, each.sizeBytes(), each.sparse(), each.previous());
-                if (pages.sizeBytes() != each.sizeBytes()) {
-                    throw new IOException(file + " shrank while its writers were paused");
-                }
-                manifest.write(
-                        new ManifestEntry(
-                                draft.path(),
-                                draft.entry().metadata(),
-                                new ManifestEntry.Data(pages, each.sparse())));
+        FileDigester.Source clone = pending.remove(path);
+        if (clone == null) {
+            return false;
+        }
+        try (OpenFile file = clone.file()) {
+            if (digester.read(clone, previous, manifest) != clone.sizeBytes()) {
+                throw new IOException(file + " shrank while its writers were paused");
             }
         }
-        while (draft.next()) {
-            manifest.copy(draft);
-        }
+        return true;
     }
 
     @Override

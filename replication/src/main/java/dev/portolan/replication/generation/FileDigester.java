@@ -32,34 +32,60 @@ final class FileDigester implements AutoCloseable {
     }
 
     /**
-     * Reads the first {@code sizeBytes} of a file, or all of it if it has shrunk.
+     * A regular file or a raw volume, as its status showed it.
      *
      * @param sparse true to skip the file's holes
-     * @param previous the file's previous version, or no pages
      */
-    PageDigests read(OpenFile file, long sizeBytes, boolean sparse, PageDigests previous)
-            throws IOException {
-        var digests = new PageDigests.Builder();
-        long size = sizeBytes;
-        long offset = 0;
-        while (offset < size) {
-            if (sparse) {
+    record Source(
+            EntryPath path, FileMetadata metadata, OpenFile file, long sizeBytes, boolean sparse) {}
 
-                long data = file.nextData(offset);
-                if (data >= size) {
-                    break;
+    /**
+     * Reads a file up to its known size, and writes the entries of its segments.
+     *
+     * @param previous a manifest that may have the file's previous version
+     * @return the size, which is less if the file has shrunk
+     */
+    long read(Source source, ManifestReader previous, ManifestWriter manifest) throws IOException {
+        long size = source.sizeBytes();
+        long offset = 0;
+        do {
+            EntryPath path = source.path().withSegment(offset / ManifestEntry.SEGMENT_BYTES);
+            long end =
+                    Math.min(
+                                    size - offset,
+                                    ManifestEntry.SEGMENT_BYTES
+                                            - offset % ManifestEntry.SEGMENT_BYTES)
+                            + offset;
+            PageDigests before = previous.pagesAt(path);
+            var digests = new PageDigests.Builder();
+            offset = skipHole(source, offset);
+            while (offset < Math.min(end, size)) {
+                source.file()
+                        .read(
+                                batch.clear().limit((int) Math.min(batch.capacity(), end - offset)),
+                                offset);
+                if (batch.hasRemaining()) {
+                    size = offset + batch.position();
                 }
-                offset = data - data % PageDigest.PAGE_BYTES;
+                digestBatch(offset / PageDigest.PAGE_BYTES, before, digests);
+                offset += batch.position();
+                offset = offset < size ? skipHole(source, offset) : offset;
             }
-            file.read(batch.clear().limit((int) Math.min(batch.capacity(), size - offset)), offset);
-            if (batch.hasRemaining()) {
-                size = offset + batch.position();
+            if (path.segment() == 0 || digests.count() > 0 || size < source.sizeBytes()) {
+                manifest.write(
+                        ManifestEntry.ofSegment(
+                                path, source.metadata(), digests.build(size), source.sparse()));
             }
-            digestBatch(offset / PageDigest.PAGE_BYTES, previous, digests);
-            GenerationLimits.checkSize(1, digests.count());
-            offset += batch.position();
-        }
-        return digests.build(size);
+        } while (offset < size);
+        return size;
+    }
+
+    /** Returns the start of the first page with data, from a page's start on. */
+    private static long skipHole(Source source, long offset) throws IOException {
+        long data = source.sparse() ? source.file().nextData(offset) : offset;
+        return data >= source.sizeBytes()
+                ? source.sizeBytes()
+                : data - data % PageDigest.PAGE_BYTES;
     }
 
     private void digestBatch(long firstPage, PageDigests previous, PageDigests.Builder digests)

@@ -6,9 +6,10 @@ import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.Retention;
 import dev.portolan.replication.ReplicationException;
-import dev.portolan.replication.pages.PageBudget;
+import dev.portolan.replication.pages.NamespaceShares;
 import dev.portolan.replication.pages.PageReader;
 import dev.portolan.replication.pages.PageStore;
+import dev.portolan.replication.pages.StoreBudget;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -51,40 +52,68 @@ public final class GenerationStore {
     private final Path root;
     private final GenerationCatalog catalog;
     private final PageStore pages;
+    private final StoreBudget budget;
+    private final NamespaceShares.Account stampsHeap;
     private final StoreMaintenance maintenance;
     private final AtomicReference<Optional<LastSnapshot>> lastSnapshot =
             new AtomicReference<>(Optional.empty());
 
     private volatile boolean skipOwners;
 
-    private GenerationStore(GroupName group, Path root, PageStore pages) {
+    private volatile boolean loaded;
+
+    /**
+     * Creates the directory of a store, in constant time. Only the settings may be used until
+     * {@link #load} has returned.
+     */
+    public GenerationStore(GroupName group, Path root, StoreBudget budget) {
+        Path packs = root.resolve("packs");
+        try {
+            DurableFileOps.createDirectories(packs);
+            Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));
+        } catch (IOException e) {
+            throw new ReplicationException("cannot open the generations in " + root, e);
+        }
         this.group = group;
         this.root = root;
-        this.pages = pages;
+        this.budget = budget;
+        stampsHeap = budget.heap().open(group.namespace());
+        pages = new PageStore(packs, budget, group.namespace());
         catalog = new GenerationCatalog(group, root);
         maintenance = new StoreMaintenance(catalog, pages);
     }
 
-    /** Opens a store that has the whole heap to itself. */
+    /** Opens a store that has the heap and the disk to itself. */
     public static GenerationStore open(GroupName group, Path root) {
-        return open(group, root, PageBudget.ofHeap());
+        return open(group, root, StoreBudget.of(root));
     }
 
-    /** Opens the store in {@code root}, and cleans up after a crash. */
-    public static GenerationStore open(GroupName group, Path root, PageBudget budget) {
+    /** Creates and loads the store in {@code root}. */
+    public static GenerationStore open(GroupName group, Path root, StoreBudget budget) {
+        var store = new GenerationStore(group, root, budget);
+        store.load();
+        return store;
+    }
+
+    /**
+     * Cleans up after a crash, and reads all manifests and the packs' tables, unless that has been
+     * done.
+     */
+    public synchronized void load() {
         try {
-            Path packs = root.resolve("packs");
-            DurableFileOps.createDirectories(packs);
-            Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));
-            var store =
-                    new GenerationStore(
-                            group, root, PageStore.open(packs, budget, group.namespace()));
-            store.catalog.recover();
-            store.maintenance.quarantineIncomplete();
-            return store;
+            if (!loaded) {
+                pages.load();
+                catalog.recover();
+                maintenance.quarantineIncomplete();
+                loaded = true;
+            }
         } catch (IOException e) {
             throw new ReplicationException("cannot open the generations in " + root, e);
         }
+    }
+
+    public boolean isLoaded() {
+        return loaded;
     }
 
     public GroupName group() {
@@ -216,7 +245,9 @@ public final class GenerationStore {
             StagedGeneration staged, GenerationId id, Map<String, Path> volumes, WritePause pause)
             throws IOException {
         Optional<GenerationManifest> newest = catalog.pin(_ -> true);
-        try {
+        try (var builder =
+                new SnapshotBuilder(
+                        group, id, volumes, pages, budget.heap().open(group.namespace()))) {
             long lossCount = staged.lossCountAtStart();
             ChangeStamps stamps =
                     lastSnapshot
@@ -226,17 +257,14 @@ public final class GenerationStore {
                                             && newest.equals(
                                                     Optional.of(last.snapshot().manifest())))
                             .map(last -> last.snapshot().stamps())
-                            .orElseGet(ChangeStamps::new);
+                            .orElseGet(() -> new ChangeStamps(stampsHeap));
             stamps.expire(
                     Math.floorMod(id.number().value(), STAMP_LIFETIME_SNAPSHOTS),
                     STAMP_LIFETIME_SNAPSHOTS);
             SnapshotBuilder.Snapshot snapshot =
-                    new SnapshotBuilder(group, id, volumes, pages)
-                            .build(
-                                    new SnapshotBuilder.Base(
-                                            newest.map(this::manifestFile), stamps),
-                                    staged,
-                                    pause);
+                    builder.build(
+                            ScanResult.of(newest.map(this::manifestFile), stamps), staged, pause);
+            stampsHeap.set(snapshot.stamps().heapBytes());
             staged.setManifest(snapshot.manifest());
             lastSnapshot.set(Optional.of(new LastSnapshot(snapshot, lossCount)));
         } finally {
@@ -445,9 +473,9 @@ public final class GenerationStore {
         }
     }
 
-    /** Returns the store's share of the {@link PageBudget}. Do not use the store afterwards. */
+    /** Returns the store's share of the {@link StoreBudget}. Do not use the store afterwards. */
     public void close() {
-        try {
+        try (stampsHeap) {
             pages.close();
         } catch (IOException e) {
             throw new ReplicationException("cannot close the generations of " + group, e);

@@ -1,16 +1,22 @@
 package dev.portolan.replication.generation;
 
 import dev.portolan.replication.linux.FileType;
+import dev.portolan.replication.pages.PageDigest;
 
 /** One name in a snapshot, with its inode's metadata and content. */
 record ManifestEntry(EntryPath path, FileMetadata metadata, Content content) {
+    static final int SEGMENT_PAGES = 4096;
+    static final long SEGMENT_BYTES = (long) SEGMENT_PAGES * PageDigest.PAGE_BYTES;
+
     ManifestEntry {
         FileType type = metadata.type();
         boolean isRoot = path.depth() == 0;
         boolean valid =
                 switch (content) {
                     case Directory _ -> type == FileType.DIRECTORY;
-                    case Data _ -> type == (isRoot ? FileType.BLOCK_DEVICE : FileType.REGULAR);
+                    case Data data ->
+                            type == (isRoot ? FileType.BLOCK_DEVICE : FileType.REGULAR)
+                                    && isWithin(data.pages(), path.segment());
                     case Symlink(String target) ->
                             !isRoot
                                     && type == FileType.SYMLINK
@@ -32,6 +38,26 @@ record ManifestEntry(EntryPath path, FileMetadata metadata, Content content) {
         }
     }
 
+    private static boolean isWithin(PageDigests pages, long segment) {
+        return segment >= 0
+                && segment <= pages.sizeBytes() / SEGMENT_BYTES
+                && (pages.count() == 0
+                        || (pages.pageNumber(0) / SEGMENT_PAGES == segment
+                                && pages.pageNumber(pages.count() - 1) / SEGMENT_PAGES == segment));
+    }
+
+    /**
+     * Returns the entry of a file's segment. Only the first has metadata, and the last has the size
+     * that counts.
+     */
+    static ManifestEntry ofSegment(
+            EntryPath path, FileMetadata metadata, PageDigests pages, boolean sparse) {
+        return path.segment() == 0
+                ? new ManifestEntry(path, metadata, new Data(pages, sparse))
+                : new ManifestEntry(
+                        path, FileMetadata.none(metadata.type()), new Data(pages, false));
+    }
+
     /** The content of an entry. */
     sealed interface Content {}
 
@@ -39,7 +65,7 @@ record ManifestEntry(EntryPath path, FileMetadata metadata, Content content) {
     record Directory() implements Content {}
 
     /**
-     * The bytes of a regular file or, at a volume's root, of a raw block volume.
+     * A segment of a regular file or, at a volume's root, of a raw block volume.
      *
      * @param sparse true if the file has holes; a restore then allocates no block of zeros
      */

@@ -22,6 +22,7 @@ final class ManifestEntryCodec {
     private static final byte SYMLINK = 4;
     private static final byte HARD_LINK = 5;
     private static final byte NODE = 6;
+    private static final byte FURTHER_DATA = 7;
 
     private static final int FIXED_BYTES = 35;
     private static final int MAX_ATTRIBUTE_VALUE_BYTES = 64 << 10;
@@ -31,7 +32,12 @@ final class ManifestEntryCodec {
     /** Returns the entry's bytes, which begin with their number and end with the page digests. */
     static byte[] encode(ManifestEntry entry) {
         FileMetadata metadata = entry.metadata();
-        int length = FIXED_BYTES + entry.path().name().length() + contentBytes(entry.content());
+        long segment = entry.path().segment();
+        int length =
+                FIXED_BYTES
+                        + entry.path().name().length()
+                        + contentBytes(entry.content())
+                        + (segment == 0 ? 0 : Long.BYTES);
         for (var attribute : metadata.attributes().entrySet()) {
             length += 8 + attribute.getKey().length() + attribute.getValue().length();
         }
@@ -48,7 +54,9 @@ final class ManifestEntryCodec {
         switch (entry.content()) {
             case Directory _ -> out.put(DIRECTORY);
             case Data(PageDigests pages, boolean sparse) ->
-                    out.put(sparse ? SPARSE_DATA : DENSE_DATA)
+                    (segment == 0
+                                    ? out.put(sparse ? SPARSE_DATA : DENSE_DATA)
+                                    : out.put(FURTHER_DATA).putLong(segment))
                             .putLong(pages.sizeBytes())
                             .putInt(pages.runs().limit() / PageDigests.RUN_BYTES)
                             .put(pages.runs().duplicate())
@@ -104,10 +112,12 @@ final class ManifestEntryCodec {
                         in.getInt(),
                         attributes(in));
         byte kind = in.get();
+        long segment = kind == FURTHER_DATA ? in.getLong() : 0;
         Content content =
                 switch (kind) {
                     case DIRECTORY -> new Directory();
-                    case DENSE_DATA, SPARSE_DATA -> new Data(pages(in), kind == SPARSE_DATA);
+                    case DENSE_DATA, SPARSE_DATA, FURTHER_DATA ->
+                            new Data(pages(in), kind == SPARSE_DATA);
                     case SYMLINK -> new Symlink(text(in, GenerationLimits.MAX_PATH_BYTES));
                     case HARD_LINK ->
                             new HardLink(
@@ -117,7 +127,7 @@ final class ManifestEntryCodec {
                             throw new IllegalArgumentException(
                                     path + " has the unknown kind " + kind);
                 };
-        return new ManifestEntry(path, metadata, content);
+        return new ManifestEntry(path.withSegment(segment), metadata, content);
     }
 
     private static PageDigests pages(ByteBuffer in) {

@@ -14,13 +14,17 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -36,7 +40,7 @@ public final class ManifestReader implements AutoCloseable {
     static final int VERSION = 1;
 
     private static final long MAX_ENTRY_BYTES =
-            (long) GenerationLimits.MAX_PAGES * (PageDigest.BYTES + PageDigests.RUN_BYTES)
+            (long) ManifestEntry.SEGMENT_PAGES * (PageDigest.BYTES + PageDigests.RUN_BYTES)
                     + 2L * GenerationLimits.MAX_ATTRIBUTE_BYTES;
 
     /** The size of the header without the group's name. */
@@ -56,7 +60,9 @@ public final class ManifestReader implements AutoCloseable {
         }
     }
 
-    private final DataInputStream in;
+    private final @Nullable SeekableByteChannel file;
+    private final List<Checkpoint> checkpoints;
+    private DataInputStream in;
     private final List<EntryPath> directories = new ArrayList<>();
     private @Nullable Header header;
     private @Nullable ManifestEntry entry;
@@ -66,24 +72,69 @@ public final class ManifestReader implements AutoCloseable {
     private long pageCount;
     private boolean ended;
 
-    private ManifestReader(DataInputStream in) {
-        this.in = in;
+    /** The start of an entry, to which a reader can jump. */
+    record Checkpoint(EntryPath path, int ordinal, long offset) {}
+
+    /** An action on a page of a manifest. */
+    @FunctionalInterface
+    public interface PageVisitor {
+        /**
+         * @param index the page's index among the entry's pages
+         * @param number its position among all listed pages of the manifest
+         */
+        void visit(ManifestReader entry, int index, int number) throws IOException;
+    }
+
+    private ManifestReader(@Nullable SeekableByteChannel file, List<Checkpoint> checkpoints) {
+        this.file = file;
+        this.checkpoints = checkpoints;
+        ended = file == null;
+        in = streamOf(file);
+    }
+
+    private static DataInputStream streamOf(@Nullable SeekableByteChannel file) {
+        return new DataInputStream(
+                file == null
+                        ? InputStream.nullInputStream()
+                        : new BufferedInputStream(Channels.newInputStream(file), 1 << 14));
     }
 
     /** Returns a cursor before the first entry. Does not check the file's checksum. */
     public static ManifestReader open(Path file) throws IOException {
-        return new ManifestReader(
-                new DataInputStream(new BufferedInputStream(Files.newInputStream(file), 1 << 16)));
+        return open(Optional.of(file));
     }
 
     /** Returns a cursor over a base to compare with. It has no entries if there is no base. */
     public static ManifestReader open(Optional<Path> base) throws IOException {
-        if (base.isPresent()) {
-            return open(base.get());
+        return open(base, List.of());
+    }
+
+    /** Returns a cursor that skips long stretches, with the checkpoints of the file's writer. */
+    static ManifestReader open(Optional<Path> base, List<Checkpoint> checkpoints)
+            throws IOException {
+        return new ManifestReader(
+                base.isPresent() ? Files.newByteChannel(base.get()) : null, checkpoints);
+    }
+
+    /** Visits the pages of a manifest, except those that a base has at the same place. */
+    public static void forEachNewPage(Path manifest, Optional<Path> base, PageVisitor visitor)
+            throws IOException {
+        try (ManifestReader entry = open(manifest);
+                ManifestReader baseEntry = open(base)) {
+            while (entry.next()) {
+                PageDigests pages = entry.pages();
+                PageDigests before = baseEntry.pagesAt(entry.path());
+                int count = pages.equals(before) ? 0 : pages.count();
+                for (int index = 0; index < count; index++) {
+                    int old = before.indexOf(pages.pageNumber(index));
+                    if (old < 0 || !before.digest(old).equals(pages.digest(index))) {
+                        visitor.visit(entry, index, (int) entry.pageCount - pages.count() + index);
+                    }
+                }
+            }
+        } catch (NoSuchFileException e) {
+            throw new DamagedGenerationException("the manifest is missing", e);
         }
-        var reader = new ManifestReader(new DataInputStream(InputStream.nullInputStream()));
-        reader.ended = true;
-        return reader;
     }
 
     /**
@@ -137,7 +188,9 @@ public final class ManifestReader implements AutoCloseable {
     public static void checkFileSize(long bytes) throws IOException {
         if (bytes > GenerationLimits.MAX_MANIFEST_BYTES) {
             throw new IOException(
-                    "the manifest exceeds " + (GenerationLimits.MAX_MANIFEST_BYTES >> 20) + " MiB");
+                    "the manifest exceeds "
+                            + (GenerationLimits.MAX_MANIFEST_BYTES >> 30)
+                            + " GiB, which is enough for 4 TiB of data");
         }
     }
 
@@ -178,18 +231,27 @@ public final class ManifestReader implements AutoCloseable {
     }
 
     private void readEntry(int length) throws IOException {
-        if (length < Integer.BYTES) {
+        if (length < Integer.BYTES || length > MAX_ENTRY_BYTES) {
             throw new DamagedGenerationException("a manifest entry has the length " + length);
         }
-        if (length > MAX_ENTRY_BYTES) {
-            GenerationLimits.checkSize(0, length / PageDigest.BYTES);
-        }
+
         encoded = ByteBuffer.allocate(length).putInt(length).array();
         in.readFully(encoded, Integer.BYTES, length - Integer.BYTES);
         ManifestEntry decoded = ManifestEntryCodec.decode(encoded, directories);
         if (entry != null && entry.path().compareTo(decoded.path()) >= 0) {
             throw new DamagedGenerationException(
                     decoded.path() + " is listed twice or out of order");
+        }
+        if (entry != null
+                && decoded.path().segment() > 0
+                && !(entry.content() instanceof ManifestEntry.Data
+                        && entry.path().contains(decoded.path())
+                        && entry.pages().sizeBytes() >= decoded.pages().sizeBytes())) {
+            throw new DamagedGenerationException(
+                    decoded.path() + " has a segment that does not continue it");
+        }
+        if (ordinal < 0 && decoded.path().segment() > 0) {
+            throw new DamagedGenerationException(decoded.path() + " lacks its first segment");
         }
         while (directories.size() > decoded.path().depth()) {
             directories.removeLast();
@@ -199,15 +261,57 @@ public final class ManifestReader implements AutoCloseable {
         }
         entry = decoded;
         pageCount += decoded.pages().count();
-        GenerationLimits.checkSize(++ordinal + 1L, pageCount);
+        ordinal++;
     }
 
     /** Moves forward to {@code path} or beyond, and returns true if an entry has that path. */
     public boolean advanceTo(EntryPath path) throws IOException {
-        while (!ended && (entry == null || entry.path().compareTo(path) < 0)) {
+        if (isBefore(path) && next() && isBefore(path)) {
+            jumpTowards(new Checkpoint(path, 0, 0), Comparator.comparing(Checkpoint::path));
+        }
+        while (isBefore(path)) {
             next();
         }
         return !ended && path().equals(path);
+    }
+
+    private boolean isBefore(EntryPath path) {
+        return !ended && (entry == null || entry.path().compareTo(path) < 0);
+    }
+
+    /** Moves forward to an existing entry by its position, and returns its path. */
+    EntryPath advanceTo(int wanted) throws IOException {
+        if (ordinal < wanted && next()) {
+            jumpTowards(
+                    new Checkpoint(path(), wanted, 0),
+                    Comparator.comparingInt(Checkpoint::ordinal));
+        }
+        while (!ended && ordinal < wanted) {
+            next();
+        }
+        return path();
+    }
+
+    private void jumpTowards(Checkpoint goal, Comparator<Checkpoint> order) throws IOException {
+        int found = Collections.binarySearch(checkpoints, goal, order);
+        int last = found >= 0 ? found : -found - 2;
+        if (last >= 0 && checkpoints.get(last).ordinal() > ordinal + 1) {
+            Checkpoint start = checkpoints.get(last);
+            in = streamOf(Objects.requireNonNull(file).position(start.offset()));
+            directories.clear();
+            for (EntryPath path = start.path(); path.depth() > 0; path = path.parent()) {
+                directories.addFirst(path.parent());
+            }
+            entry = null;
+            encoded = new byte[0];
+            entryOffset = start.offset();
+            ordinal = start.ordinal() - 1;
+        }
+    }
+
+    /** Moves forward to {@code path} or beyond, and returns its pages, if it has any. */
+    PageDigests pagesAt(EntryPath path) throws IOException {
+        return advanceTo(path) ? pages() : PageDigests.EMPTY;
     }
 
     ManifestEntry entry() {

@@ -1,5 +1,7 @@
 package dev.portolan.replication.generation;
 
+import dev.portolan.replication.generation.ManifestReader.Checkpoint;
+import dev.portolan.replication.pages.NamespaceShares;
 import dev.portolan.replication.pages.PageDigest;
 
 import java.io.BufferedOutputStream;
@@ -10,19 +12,27 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Writes a manifest file: the header, the entries in path order, and a checksum. Not thread-safe.
  */
 final class ManifestWriter implements AutoCloseable {
+    private static final int ENTRIES_PER_CHECKPOINT = 64;
+    private static final int BYTES_PER_CHECKPOINT = 256 << 10;
+
+    private final List<Checkpoint> checkpoints = new ArrayList<>();
+    private final NamespaceShares.Account heap;
     private final FileChannel file;
     private final DataOutputStream out;
     private long writtenBytes;
-    private long entryCount;
+    private int entryCount;
     private long pageCount;
 
     /** Opens an existing, empty file. */
-    ManifestWriter(Path path) throws IOException {
+    ManifestWriter(Path path, NamespaceShares.Account heap) throws IOException {
+        this.heap = heap;
         file = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
         out =
                 new DataOutputStream(
@@ -42,22 +52,36 @@ final class ManifestWriter implements AutoCloseable {
 
     /** Checks that a further file with this much data is within the limits, before it is read. */
     void checkRoomFor(long sizeBytes) throws IOException {
-        GenerationLimits.checkSize(entryCount + 1, pageCount + PageDigests.pageCount(sizeBytes));
+        ManifestReader.checkFileSize(
+                writtenBytes + PageDigests.pageCount(sizeBytes) * PageDigest.BYTES);
+    }
+
+    /** Returns the position of the next entry. */
+    int nextOrdinal() {
+        return entryCount;
+    }
+
+    List<Checkpoint> checkpoints() {
+        return List.copyOf(checkpoints);
     }
 
     void write(ManifestEntry entry) throws IOException {
-        write(ByteBuffer.wrap(ManifestEntryCodec.encode(entry)), entry.pages());
+        write(ByteBuffer.wrap(ManifestEntryCodec.encode(entry)), entry);
     }
 
     /** Appends the entry at which a reader stands. */
     void copy(ManifestReader reader) throws IOException {
-        write(reader.encodedEntry(), reader.pages());
+        write(reader.encodedEntry(), reader.entry());
     }
 
-    private void write(ByteBuffer encoded, PageDigests pages) throws IOException {
+    private void write(ByteBuffer encoded, ManifestEntry entry) throws IOException {
+        if (entryCount % ENTRIES_PER_CHECKPOINT == 0
+                || writtenBytes - checkpoints.getLast().offset() >= BYTES_PER_CHECKPOINT) {
+            heap.take(entry.path().heapBytes());
+            checkpoints.add(new Checkpoint(entry.path(), entryCount, writtenBytes));
+        }
         entryCount++;
-        pageCount += pages.count();
-        GenerationLimits.checkSize(entryCount, pageCount);
+        pageCount += entry.pages().count();
         writtenBytes += encoded.limit();
         ManifestReader.checkFileSize(writtenBytes + Integer.BYTES + PageDigest.BYTES);
         out.write(encoded.array(), encoded.arrayOffset(), encoded.limit());

@@ -1,125 +1,205 @@
 package dev.portolan.replication.generation;
 
 import dev.portolan.model.volume.GroupName;
+import dev.portolan.replication.pages.NamespaceShares;
 import dev.portolan.replication.pages.PageStore;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * Takes one snapshot in two steps. The pre-copy stores the changed pages while the application
- * runs. The final pass, during the pause, lists the volumes again and reads or clones only the
- * files that may have changed since. Not thread-safe.
+ * Takes one snapshot in three steps. The pre-copy stores the changed pages while the application
+ * runs. The final pass, during the pause, reads or clones only the files that may have changed
+ * since. After the pause, its entries are merged into those of the pre-copy. Not thread-safe.
  */
-final class SnapshotBuilder {
+final class SnapshotBuilder implements AutoCloseable {
     private static final int MAX_PRE_COPIES = 3;
 
     /** A pre-copy that stores this much took long enough to be worth another. */
     private static final long REPEAT_PRE_COPY_BYTES = 64 << 20;
 
-    /** The manifest file of the previous pass, if there is one, and the stamps of its entries. */
-    record Base(Optional<Path> manifestFile, ChangeStamps stamps) {}
+    /**
+     * The volumes of a smaller manifest, about 500 files, are listed faster than the changes of
+     * their file system are read.
+     */
+    private static final long MIN_JOURNALED_MANIFEST_BYTES = 48 << 10;
 
     /** A finished manifest, and the stamps of its entries. */
     record Snapshot(GenerationManifest manifest, ChangeStamps stamps) {}
 
-    private final GroupName group;
-    private final GenerationId id;
+    private final ManifestReader.Header draftHeader;
     private final Map<String, Path> volumes;
     private final PageStore pages;
+    private final NamespaceShares.Account heap;
+    private final FileDigester digester;
+    private final ChangeJournal journal;
     private final BusyFiles busy = new BusyFiles();
+    private final FileClones clones = new FileClones();
 
-    SnapshotBuilder(GroupName group, GenerationId id, Map<String, Path> volumes, PageStore pages) {
-        this.group = group;
-        this.id = id;
+    /**
+     * @param heap an account that the builder closes
+     */
+    SnapshotBuilder(
+            GroupName group,
+            GenerationId id,
+            Map<String, Path> volumes,
+            PageStore pages,
+            NamespaceShares.Account heap) {
+        draftHeader = new ManifestReader.Header(group, id, Instant.EPOCH, false);
         this.volumes = volumes;
         this.pages = pages;
+        this.heap = heap;
+        digester = new FileDigester(pages);
+        journal = new ChangeJournal(volumes.keySet(), heap);
     }
 
-    /** Writes the manifest into a staged generation, and its pages into the store. */
-    Snapshot build(Base newest, StagedGeneration staged, WritePause pause) throws IOException {
-        try (busy;
-                var digester = new FileDigester(pages)) {
-            if (pause instanceof WritePause.Copied) {
-                var unstamped = new Base(newest.manifestFile(), new ChangeStamps());
-                return finalPass(digester, unstamped, staged, pause);
-            }
-            Base base = newest;
-            for (int pass = 0; pass < MAX_PRE_COPIES; pass++) {
-                long addedBytes = pages.addedBytes();
-                base = preCopy(digester, base, staged.createScratchFile());
-                if (pages.addedBytes() - addedBytes < REPEAT_PRE_COPY_BYTES) {
-                    break;
-                }
-                // The pause must not wait for the disk to absorb the pre-copy.
-                pages.sync();
-            }
-            return finalPass(digester, base, staged, pause);
-        }
-    }
-
-    private Base preCopy(FileDigester digester, Base base, Path file) throws IOException {
-        busy.close();
-        try (ManifestReader previous = ManifestReader.open(base.manifestFile());
-                var manifest = new ManifestWriter(file)) {
-            manifest.writeHeader(new ManifestReader.Header(group, id, Instant.EPOCH, false));
-            ChangeStamps stamps =
-                    new VolumeScanner(digester, previous, base.stamps(), manifest, busy, null)
-                            .scan(volumes);
-            manifest.endEntries();
-            return new Base(Optional.of(file), stamps);
-        }
-    }
-
-    private Snapshot finalPass(
-            FileDigester digester, Base base, StagedGeneration staged, WritePause pause)
+    /** Writes the manifest into a staged generation, and its pages into the store. Call it once. */
+    Snapshot build(ScanResult newest, StagedGeneration staged, WritePause pause)
             throws IOException {
-        try (ManifestReader previous = ManifestReader.open(base.manifestFile());
-                var manifest = new ManifestWriter(staged.manifestFile());
-                var clones = new FileClones()) {
-            ManifestReader.Header header;
-            ChangeStamps stamps;
-            busy.flush();
-            try (WritePause.Paused paused = pause.begin()) {
-                busy.startWriteback();
-                header =
-                        new ManifestReader.Header(
-                                group, id, paused.since(), paused.applicationConsistent());
-                manifest.writeHeader(header);
-                stamps =
-                        new VolumeScanner(digester, previous, base.stamps(), manifest, busy, clones)
-                                .scan(volumes);
-            }
-            manifest.endEntries();
-            return new Snapshot(
-                    clones.isEmpty()
-                            ? manifest.finish(header)
-                            : withClones(digester, clones, staged, header),
-                    stamps);
+        boolean isCopy = pause instanceof WritePause.Copied;
+        ScanResult base =
+                isCopy
+                        ? ScanResult.of(newest.manifestFile(), new ChangeStamps(heap))
+                        : preCopy(newest, staged);
+        journal.catchUp(base);
+        busy.flush();
+        Path patchFile = staged.createScratchFile();
+        ManifestReader.Header header;
+        ChangedPaths changes;
+        ScanResult patch;
+        try (WritePause.Paused paused = pause.begin()) {
+            busy.startWriteback();
+            header =
+                    new ManifestReader.Header(
+                            draftHeader.group(),
+                            draftHeader.id(),
+                            paused.since(),
+                            paused.applicationConsistent());
+            changes = journal.finish(base, paused.writers());
+            patch = scan(base, changes, patchFile, clones);
         }
-    }
-
-    /** Replaces the staged manifest with one that has the pages of the cloned files. */
-    private static GenerationManifest withClones(
-            FileDigester digester,
-            FileClones clones,
-            StagedGeneration staged,
-            ManifestReader.Header header)
-            throws IOException {
-        Path completed = staged.createScratchFile();
-        try (ManifestReader draft = ManifestReader.open(staged.manifestFile());
-                var manifest = new ManifestWriter(completed)) {
+        journal.close();
+        boolean isWhole =
+                volumes.keySet().stream().map(EntryPath::root).allMatch(changes::isReplaced);
+        try (var manifest = new ManifestWriter(staged.manifestFile(), heap);
+                ManifestReader unchanged =
+                        isWhole ? ManifestReader.open(Optional.empty()) : base.open()) {
             manifest.writeHeader(header);
-            clones.complete(digester, draft, manifest);
+            ChangeStamps stamps = merge(base, unchanged, changes, patch, manifest);
             manifest.endEntries();
-            GenerationManifest summary = manifest.finish(header);
-            Files.move(completed, staged.manifestFile(), StandardCopyOption.ATOMIC_MOVE);
-            return summary;
+            return new Snapshot(manifest.finish(header), stamps);
+        }
+    }
+
+    private ScanResult preCopy(ScanResult newest, StagedGeneration staged) throws IOException {
+        ScanResult base = newest;
+        for (int pass = 0; pass < MAX_PRE_COPIES; pass++) {
+            long addedBytes = pages.addedBytes();
+            busy.close();
+            if (base.manifestFile().isEmpty()
+                    || Files.size(base.manifestFile().get()) >= MIN_JOURNALED_MANIFEST_BYTES) {
+                journal.restart(volumes);
+            }
+            base = scan(base, ChangedPaths.all(volumes.keySet()), staged.createScratchFile(), null);
+            heap.set(base.heapBytes());
+            if (pages.addedBytes() - addedBytes < REPEAT_PRE_COPY_BYTES) {
+                break;
+            }
+            // The pause must not wait for the disk to absorb the pre-copy.
+            pages.sync();
+        }
+        return base;
+    }
+
+    private ScanResult scan(
+            ScanResult base, ChangedPaths paths, Path file, @Nullable FileClones deferred)
+            throws IOException {
+        try (ManifestReader previous = base.open();
+                var manifest = new ManifestWriter(file, heap)) {
+            manifest.writeHeader(draftHeader);
+            ScanResult result =
+                    new VolumeScanner(
+                                    new VolumeScanner.Tools(digester, busy, heap),
+                                    previous,
+                                    base.stamps(),
+                                    manifest,
+                                    paths,
+                                    deferred)
+                            .scan(volumes, file);
+            manifest.endEntries();
+            return result;
+        }
+    }
+
+    /**
+     * Writes the entries of the final pass and the unchanged ones of its base, and reads the
+     * clones.
+     */
+    private ChangeStamps merge(
+            ScanResult base,
+            ManifestReader unchanged,
+            ChangedPaths changes,
+            ScanResult patch,
+            ManifestWriter manifest)
+            throws IOException {
+        var stamps = new ChangeStamps(heap);
+        try (ManifestReader changed = patch.open();
+                ManifestReader beforeClones = base.open()) {
+            boolean hasUnchanged = unchanged.next();
+            boolean hasChanged = changed.next();
+            while (hasUnchanged || hasChanged) {
+                int order =
+                        !hasChanged
+                                ? -1
+                                : !hasUnchanged ? 1 : unchanged.path().compareTo(changed.path());
+                if (order <= 0 && (order == 0 || changes.isReplaced(unchanged.path()))) {
+                    hasUnchanged = skip(unchanged, changes);
+                } else if (order < 0) {
+                    stamps.copy(manifest.nextOrdinal(), base.stamps(), unchanged.ordinal());
+                    manifest.copy(unchanged);
+                    hasUnchanged = unchanged.next();
+                } else {
+                    stamps.copy(manifest.nextOrdinal(), patch.stamps(), changed.ordinal());
+                    if (!clones.complete(changed.path(), digester, beforeClones, manifest)) {
+                        manifest.copy(changed);
+                    }
+                    hasChanged = changed.next();
+                }
+            }
+        }
+        return stamps;
+    }
+
+    /**
+     * Moves past an entry and all that it contains, except in a directory that was only touched.
+     * Returns false at the end.
+     */
+    private static boolean skip(ManifestReader entries, ChangedPaths changes) throws IOException {
+        EntryPath path = entries.path();
+        boolean keepsContent =
+                entries.entry().content() instanceof ManifestEntry.Directory
+                        && !changes.isReplaced(path);
+        while (entries.next()) {
+            if (keepsContent || !path.contains(entries.path())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (heap;
+                digester;
+                journal;
+                busy) {
+            clones.close();
         }
     }
 }

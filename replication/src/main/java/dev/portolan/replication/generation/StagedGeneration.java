@@ -124,7 +124,8 @@ public final class StagedGeneration implements AutoCloseable {
         closed = true;
         maintenance.endStaging(
                 (incoming && !committed) ? Optional.of(manifestFile) : Optional.empty(),
-                !committed && pages.addedBytes() != addedBytesAtStart);
+                !committed,
+                pages.addedBytes() != addedBytesAtStart);
         for (Path file : files) {
             try {
                 Files.deleteIfExists(file);

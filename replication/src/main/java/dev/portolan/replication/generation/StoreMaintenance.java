@@ -10,11 +10,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * Keeps a store's generations and its pages in agreement: quarantines the generations that have
@@ -30,6 +29,7 @@ final class StoreMaintenance {
     // Both guarded by this. The lock is held during a collection, so that no staging starts.
     private final PageCollector collector;
     private int openStagings;
+    private List<GenerationManifest> generationsAtLastFailure = List.of();
 
     /** The store's loss count when the generations were last found complete. */
     private volatile long checkedLossCount = -1;
@@ -65,13 +65,13 @@ final class StoreMaintenance {
     void verify(GenerationManifest manifest) throws IOException {
         verifyManifest(manifest);
         try (PageReader reader = pages.reader()) {
-            checkPages(catalog.file(manifest.id()), reader::verify);
+            checkPages(catalog.file(manifest.id()), Optional.empty(), reader::verify);
         }
     }
 
     /** Checks that the store has every page of a manifest, without reading them. */
     void checkComplete(Path manifestFile) throws IOException {
-        checkPages(manifestFile, (digest, _) -> pages.contains(digest));
+        checkPages(manifestFile, Optional.empty(), (digest, _) -> pages.contains(digest));
     }
 
     @FunctionalInterface
@@ -79,24 +79,25 @@ final class StoreMaintenance {
         boolean isIntact(PageDigest digest, int length) throws IOException;
     }
 
-    private static void checkPages(Path manifestFile, PageCheck check) throws IOException {
-        try (ManifestReader reader = ManifestReader.open(manifestFile)) {
-            while (reader.next()) {
-                PageDigests file = reader.pages();
-                for (int page = 0; page < file.count(); page++) {
-                    if (!check.isIntact(file.digest(page), file.length(page))) {
+    /**
+     * @param base a manifest that has passed the same check
+     */
+    private static void checkPages(Path manifestFile, Optional<Path> base, PageCheck check)
+            throws IOException {
+        ManifestReader.forEachNewPage(
+                manifestFile,
+                base,
+                (entry, index, _) -> {
+                    PageDigests file = entry.pages();
+                    if (!check.isIntact(file.digest(index), file.length(index))) {
                         throw new DamagedGenerationException(
                                 "page "
-                                        + file.pageNumber(page)
+                                        + file.pageNumber(index)
                                         + " of "
-                                        + reader.path()
+                                        + entry.path()
                                         + " is missing or does not match its digest");
                     }
-                }
-            }
-        } catch (NoSuchFileException e) {
-            throw new DamagedGenerationException("the manifest is missing", e);
-        }
+                });
     }
 
     /** Quarantines the generations that lack a page, if any was lost since the last call. */
@@ -123,23 +124,19 @@ final class StoreMaintenance {
      * Resumes garbage collection, and runs one if it is due.
      *
      * @param unfinished the manifest of a broken transfer, whose pages the next attempt reuses
-     * @param failed true to collect in any case, which also syncs the pages of a broken transfer
+     * @param failed true if nothing was committed, perhaps for lack of room that pruned generations
+     *     still take
+     * @param addedPages true if the attempt has stored pages; a collection also syncs those of a
+     *     broken transfer
      */
-    synchronized void endStaging(Optional<Path> unfinished, boolean failed) {
+    synchronized void endStaging(Optional<Path> unfinished, boolean failed, boolean addedPages) {
         if (--openStagings > 0) {
             return;
         }
-        PageCollector.Roots roots =
-                action -> {
-                    for (GenerationManifest manifest : catalog.all()) {
-                        forEachPage(catalog.file(manifest.id()), action);
-                    }
-                    if (unfinished.isPresent()) {
-                        forEachPage(unfinished.get(), action);
-                    }
-                };
+        PageCollector.Roots roots = marker -> markInUse(unfinished, marker);
         try {
-            if (failed) {
+            if (failed && (addedPages || !catalog.all().equals(generationsAtLastFailure))) {
+                generationsAtLastFailure = catalog.all();
                 collector.run(roots);
             } else {
                 collector.runIfDue(roots);
@@ -150,13 +147,26 @@ final class StoreMaintenance {
         }
     }
 
-    private static void forEachPage(Path manifestFile, Consumer<PageDigest> action)
+    private void markInUse(Optional<Path> unfinished, PageCollector.Marker marker)
             throws IOException {
-        checkPages(
-                manifestFile,
-                (digest, _) -> {
-                    action.accept(digest);
-                    return true;
-                });
+        Optional<Path> marked = Optional.empty();
+        for (GenerationManifest manifest : catalog.all().reversed()) {
+            Path file = catalog.file(manifest.id());
+            ManifestReader.forEachNewPage(
+                    file,
+                    marked,
+                    (entry, index, _) -> {
+                        if (!marker.mark(entry.pages().digest(index))) {
+                            checkedLossCount = -1;
+                        }
+                    });
+            marked = Optional.of(file);
+        }
+        if (unfinished.isPresent()) {
+            ManifestReader.forEachNewPage(
+                    unfinished.get(),
+                    marked,
+                    (entry, index, _) -> marker.mark(entry.pages().digest(index)));
+        }
     }
 }

@@ -12,6 +12,8 @@ import dev.portolan.replication.linux.OpenFile;
 import dev.portolan.replication.pages.PageDigest;
 import dev.portolan.replication.pages.PageReader;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -38,6 +40,24 @@ final class VolumeRestorer implements AutoCloseable {
     private final Deque<Unfinished> parents = new ArrayDeque<>();
     private final ParallelFsync syncer = new ParallelFsync();
     private boolean exporting;
+
+    /** The file or raw volume whose segments are being written. */
+    private @Nullable Output output;
+
+    /** A file that is written in ascending order. */
+    private static final class Output {
+        private final OpenFile file;
+        private final FileMetadata metadata;
+        private final boolean sparse;
+        private PageDigests lastSegment = PageDigests.EMPTY;
+        private long nextPage;
+
+        Output(OpenFile file, FileMetadata metadata, boolean sparse) {
+            this.file = file;
+            this.metadata = metadata;
+            this.sparse = sparse;
+        }
+    }
 
     VolumeRestorer(PageReader pages, boolean skipOwners) {
         this.skipOwners = skipOwners;
@@ -68,14 +88,17 @@ final class VolumeRestorer implements AutoCloseable {
     void restore(ManifestReader manifest, Map<String, Path> volumes) throws IOException {
         while (manifest.next()) {
             ManifestEntry entry = manifest.entry();
-            finishDirectoriesBelow(entry.path().depth());
-            if (parents.isEmpty()) {
-                restoreRoot(entry, volumes);
-            } else {
-                create(parents.getLast().directory(), entry);
+            if (entry.path().segment() == 0) {
+                finishBelow(entry.path().depth());
+                if (parents.isEmpty()) {
+                    restoreRoot(entry, volumes);
+                } else {
+                    create(parents.getLast().directory(), entry);
+                }
             }
+            writePages(entry.pages());
         }
-        finishDirectoriesBelow(0);
+        finishBelow(0);
         syncer.flush();
     }
 
@@ -89,10 +112,15 @@ final class VolumeRestorer implements AutoCloseable {
         try (Inode inode = Inode.ofTrusted(target);
                 OpenDirectory top = inode.openDirectory()) {
             while (manifest.next()) {
-                finishDirectoriesBelow(manifest.path().depth());
-                create(parents.isEmpty() ? top : parents.getLast().directory(), manifest.entry());
+                if (manifest.path().segment() == 0) {
+                    finishBelow(manifest.path().depth());
+                    create(
+                            parents.isEmpty() ? top : parents.getLast().directory(),
+                            manifest.entry());
+                }
+                writePages(manifest.pages());
             }
-            finishDirectoriesBelow(0);
+            finishBelow(0);
             syncer.flush();
             top.sync();
         }
@@ -135,11 +163,8 @@ final class VolumeRestorer implements AutoCloseable {
 
     private void restoreRoot(ManifestEntry entry, Map<String, Path> volumes) throws IOException {
         try (Inode root = Inode.ofTrusted(checkTarget(entry, volumes))) {
-            if (entry.content() instanceof Data data) {
-                try (OpenFile device = root.openForWriting()) {
-                    writePages(device, data.pages(), false);
-                    device.sync();
-                }
+            if (entry.content() instanceof Data) {
+                output = new Output(root.openForWriting(), entry.metadata(), false);
                 return;
             }
             root.setPermissions(0700);
@@ -191,7 +216,10 @@ final class VolumeRestorer implements AutoCloseable {
         switch (entry.content()) {
             case ManifestEntry.Directory _ ->
                     parents.addLast(new Unfinished(parent.createDirectory(name), metadata));
-            case Data data -> createFile(parent.createFile(name), data, metadata);
+            case Data data ->
+                    output =
+                            new Output(
+                                    parent.createFile(name), metadata, data.sparse() || exporting);
             case ManifestEntry.HardLink(EntryPath first) -> createHardLink(parent, name, first);
             case ManifestEntry.Symlink(String target) -> {
                 try (Inode link = parent.createSymlink(name, target)) {
@@ -215,56 +243,54 @@ final class VolumeRestorer implements AutoCloseable {
         };
     }
 
-    private void createFile(OpenFile file, Data data, FileMetadata metadata) throws IOException {
-        boolean written = false;
-        try {
-            boolean sparse = data.sparse() || exporting;
-            writePages(file, data.pages(), sparse);
-            if (sparse) {
-                file.resize(data.pages().sizeBytes());
-            }
-            file.startWriteback();
-            apply(metadata, file);
-            written = true;
-        } finally {
-            if (!written) {
-                file.close();
-            }
+    /** Writes a segment into the open file, if there is one. */
+    private void writePages(PageDigests digests) throws IOException {
+        Output out = output;
+        if (out == null) {
+            return;
         }
-        syncer.add(file);
-    }
-
-    private void writePages(OpenFile file, PageDigests digests, boolean sparse) throws IOException {
-        long nextPage = 0;
+        out.lastSegment = digests;
         for (int index = 0; index < digests.count(); index++) {
             long page = digests.pageNumber(index);
-            if (!sparse) {
-                writeZeros(file, digests, nextPage, page);
-            }
-            nextPage = page + 1;
+            writeZeros(out, page);
+            out.nextPage++;
             ByteBuffer bytes =
                     pages.read(digests.digest(index), digests.length(index))
                             .orElseThrow(() ->
                                     new DamagedGenerationException(
-                                            "a page of " + file + " is lost"));
-            int step = sparse ? BLOCK_BYTES : PageDigest.PAGE_BYTES;
+                                            "a page of " + out.file + " is lost"));
+            int step = out.sparse ? BLOCK_BYTES : PageDigest.PAGE_BYTES;
             for (int start = 0; start < bytes.limit(); start += step) {
                 ByteBuffer block = bytes.slice(start, Math.min(step, bytes.limit() - start));
-                if (!sparse || !PageDigest.hasOnlyZeros(block)) {
-                    file.write(block, page * PageDigest.PAGE_BYTES + start);
+                if (!out.sparse || !PageDigest.hasOnlyZeros(block)) {
+                    out.file.write(block, page * PageDigest.PAGE_BYTES + start);
                 }
             }
         }
-        if (!sparse) {
-            writeZeros(file, digests, nextPage, PageDigests.pageCount(digests.sizeBytes()));
-        }
     }
 
-    private static void writeZeros(OpenFile file, PageDigests digests, long firstPage, long endPage)
-            throws IOException {
-        for (long page = firstPage; page < endPage; page++) {
-            file.write(PageDigest.zeros(digests.lengthOfPage(page)), page * PageDigest.PAGE_BYTES);
+    /** Fills the pages up to {@code endPage}, unless the file has holes. */
+    private static void writeZeros(Output out, long endPage) throws IOException {
+        for (long page = out.nextPage; !out.sparse && page < endPage; page++) {
+            out.file.write(
+                    PageDigest.zeros(out.lastSegment.lengthOfPage(page)),
+                    page * PageDigest.PAGE_BYTES);
         }
+        out.nextPage = endPage;
+    }
+
+    private void finishFile(Output out) throws IOException {
+        long sizeBytes = out.lastSegment.sizeBytes();
+        writeZeros(out, PageDigests.pageCount(sizeBytes));
+        if (out.sparse) {
+            out.file.resize(sizeBytes);
+        }
+        if (exporting || out.metadata.type() == FileType.REGULAR) {
+            out.file.startWriteback();
+            apply(out.metadata, out.file);
+        }
+        output = null;
+        syncer.add(out.file);
     }
 
     private void createHardLink(OpenDirectory parent, String name, EntryPath first)
@@ -280,7 +306,11 @@ final class VolumeRestorer implements AutoCloseable {
         }
     }
 
-    private void finishDirectoriesBelow(int depth) throws IOException {
+    /** Completes the open file, and the directories from this depth on. */
+    private void finishBelow(int depth) throws IOException {
+        if (output != null) {
+            finishFile(output);
+        }
         while (parents.size() > depth) {
             apply(parents.getLast().metadata(), parents.getLast().directory());
             syncer.add(parents.removeLast().directory());
@@ -299,6 +329,9 @@ final class VolumeRestorer implements AutoCloseable {
     public void close() throws IOException {
         try (Closer closer = Closer.create()) {
             closer.register(syncer::close);
+            if (output != null) {
+                closer.register(output.file::close);
+            }
             parents.forEach(parent -> closer.register(parent.directory()::close));
         }
     }

@@ -6,19 +6,22 @@ import dev.portolan.replication.linux.FileType;
 import dev.portolan.replication.linux.Inode;
 import dev.portolan.replication.linux.OpenDirectory;
 import dev.portolan.replication.linux.OpenFile;
+import dev.portolan.replication.pages.NamespaceShares;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * One pass over a group's live volumes, which writes a manifest. It reads only the files whose
- * {@link ChangeStamps} differ from those of the previous pass.
+ * One pass over a group's live volumes, which writes a manifest of the {@link ChangedPaths}. It
+ * reads only the files whose {@link ChangeStamps} differ from those of the previous pass.
  *
  * <p>The content is hostile and may change meanwhile. An entry is pinned by a descriptor before its
  * type is checked, so a name that is swapped for a symlink, a FIFO or a device leads nowhere.
@@ -28,105 +31,117 @@ final class VolumeScanner {
     /** This name at a volume's root belongs to the file system. It is neither saved nor deleted. */
     static final String LOST_AND_FOUND = "lost+found";
 
-    private static final int EXT4 = 0xef53;
-    private static final int XFS = 0x58465342;
-    private static final int BTRFS = 0x9123683e;
-
-    /** The heap that a remembered hard link target takes beyond its path. */
-    private static final int LINK_OVERHEAD_BYTES = 192;
-
     private record InodeId(long fileSystem, long inode) {}
 
+    /** The collaborators that all passes of one snapshot share. */
+    record Tools(FileDigester digester, BusyFiles busy, NamespaceShares.Account heap) {}
+
     private final FileDigester digester;
+    private final BusyFiles busy;
+    private final NamespaceShares.Account heap;
     private final ManifestReader previous;
     private final ChangeStamps previousStamps;
     private final ManifestWriter manifest;
-    private final BusyFiles busy;
+    private final ChangedPaths changes;
 
     /** Present only in the final pass, during which the writers are paused. */
     private final @Nullable FileClones clones;
 
-    private final ChangeStamps stamps = new ChangeStamps();
+    private final ChangeStamps stamps;
+    private final BitSet unsure = new BitSet();
     private final Map<InodeId, EntryPath> firstLinks = new HashMap<>();
-    private long nameHeapBytes;
-    private int ordinal;
     private boolean stampsAreReliable;
     private boolean mayClone;
     private boolean cloningWorks;
 
     VolumeScanner(
-            FileDigester digester,
+            Tools tools,
             ManifestReader previous,
             ChangeStamps previousStamps,
             ManifestWriter manifest,
-            BusyFiles busy,
+            ChangedPaths changes,
             @Nullable FileClones clones) {
-        this.digester = digester;
+        digester = tools.digester();
+        busy = tools.busy();
+        heap = tools.heap();
         this.previous = previous;
         this.previousStamps = previousStamps;
         this.manifest = manifest;
-        this.busy = busy;
+        this.changes = changes;
         this.clones = clones;
+        stamps = new ChangeStamps(heap);
     }
 
-    /** Writes the entries of the volumes, by claim name, and returns their stamps. Call it once. */
-    ChangeStamps scan(Map<String, Path> volumes) throws IOException {
+    /**
+     * Writes the entries of the volumes, by claim name. A touched path that has changed becomes a
+     * replaced one. Call it once.
+     */
+    ScanResult scan(Map<String, Path> volumes, Path manifestFile) throws IOException {
         for (var volume : new TreeMap<>(volumes).entrySet()) {
             try (Inode root = Inode.ofTrusted(volume.getValue())) {
                 scanVolume(EntryPath.root(volume.getKey()), root);
             }
         }
-        return stamps;
+        return new ScanResult(Optional.of(manifestFile), manifest.checkpoints(), stamps, unsure);
     }
 
     private void scanVolume(EntryPath path, Inode root) throws IOException {
         FileStatus status = root.status();
         if (status.type() == FileType.BLOCK_DEVICE) {
             try (OpenFile device = root.openForReading()) {
-                manifest.checkRoomFor(device.sizeBytes());
-                PageDigests pages =
-                        digester.read(device, device.sizeBytes(), false, previousPages(path));
-                write(
-                        new ManifestEntry(
-                                path, FileMetadata.none(status.type()), new Data(pages, false)));
+                digester.read(
+                        new FileDigester.Source(
+                                path,
+                                FileMetadata.none(status.type()),
+                                device,
+                                device.sizeBytes(),
+                                false),
+                        previous,
+                        manifest);
             }
             return;
         }
         int fileSystem = root.fileSystemType();
-        mayClone = fileSystem == XFS || fileSystem == BTRFS;
-        stampsAreReliable = mayClone || fileSystem == EXT4;
+        stampsAreReliable = ChangeStamps.areReliableOn(fileSystem);
+        mayClone = stampsAreReliable && fileSystem != ChangeStamps.EXT4;
         cloningWorks = false;
         firstLinks.clear();
-        nameHeapBytes = 0;
-        scanDirectory(path, root, status);
+        scanDirectory(path, root, status, changes.isReplaced(path));
     }
 
-    private void scanDirectory(EntryPath path, Inode inode, FileStatus status) throws IOException {
+    /**
+     * @param whole true if the directory or one above it is replaced
+     */
+    private void scanDirectory(EntryPath path, Inode inode, FileStatus status, boolean whole)
+            throws IOException {
         try (OpenDirectory directory = inode.openDirectory()) {
-            write(
+            stamps.record(manifest.nextOrdinal(), status, /* stamped= */ false);
+            manifest.write(
                     new ManifestEntry(
                             path, FileMetadata.read(inode, status), new ManifestEntry.Directory()));
-            List<String> names =
-                    directory.list(GenerationLimits.MAX_NAME_HEAP_BYTES - nameHeapBytes);
-            long listBytes =
-                    names.stream()
-                            .mapToLong(name -> name.length() + OpenDirectory.NAME_OVERHEAD_BYTES)
-                            .sum();
-            nameHeapBytes += listBytes;
+            List<String> names = whole ? directory.list(heap::take) : changes.namesIn(path);
             String last = "";
             for (String name : names) {
                 if (!name.equals(last) && !(path.depth() == 0 && name.equals(LOST_AND_FOUND))) {
-                    scanEntry(directory, path.child(name));
+                    EntryPath child = path.child(name);
+                    scanEntry(directory, child, whole || changes.isReplaced(child));
                 }
                 last = name;
             }
-            nameHeapBytes -= listBytes;
+            if (whole) {
+                heap.release(
+                        names.stream()
+                                .mapToLong(
+                                        name -> name.length() + OpenDirectory.NAME_OVERHEAD_BYTES)
+                                .sum());
+            }
         }
     }
 
-    private void scanEntry(OpenDirectory parent, EntryPath path) throws IOException {
+    private void scanEntry(OpenDirectory parent, EntryPath path, boolean whole) throws IOException {
         FileStatus status = parent.status(path.name());
         if (status == null) {
+            noteChange(path, whole);
             return;
         }
         EntryPath first =
@@ -134,44 +149,64 @@ final class VolumeScanner {
                         ? firstLinks.get(new InodeId(status.fileSystem(), status.inode()))
                         : null;
         if (first != null) {
-            write(
+            noteChange(path, whole);
+            record(status, /* stamped= */ false);
+            manifest.write(
                     new ManifestEntry(
                             path,
                             FileMetadata.none(status.type()),
                             new ManifestEntry.HardLink(first)));
         } else if (previous.advanceTo(path) && previousStamps.matches(previous.ordinal(), status)) {
-            manifest.copy(previous);
-            stamps.record(ordinal++, status);
+            if (whole) {
+                record(status, /* stamped= */ true);
+                copyPrevious(path);
+            }
             rememberLink(path, status);
         } else {
-            long fileClockNanos = FileStatus.fileClockNanos();
-            try (Inode inode = parent.find(path.name())) {
-                if (inode != null) {
-                    readEntry(parent, path, inode, fileClockNanos);
-                }
+            scanChanged(parent, path, whole);
+        }
+    }
+
+    private void scanChanged(OpenDirectory parent, EntryPath path, boolean whole)
+            throws IOException {
+        long fileClockNanos = FileStatus.fileClockNanos();
+        try (Inode inode = parent.find(path.name())) {
+            if (inode == null) {
+                noteChange(path, whole);
+                return;
+            }
+            FileStatus status = inode.status();
+            if (status.isMountPoint()) {
+                throw new IOException(
+                        path + " is a mount point; a protected volume must not contain one");
+            }
+            if (status.type() == FileType.DIRECTORY) {
+                scanDirectory(path, inode, status, whole);
+            } else {
+                noteChange(path, whole);
+                // The pause does not wait for writeback, so a file that it reads gets no stamp.
+                readEntry(
+                        parent,
+                        path,
+                        inode,
+                        status,
+                        clones == null
+                                && stampsAreReliable
+                                && ChangeStamps.isSettled(status, fileClockNanos));
             }
         }
     }
 
-    private void readEntry(OpenDirectory parent, EntryPath path, Inode inode, long fileClockNanos)
+    private void noteChange(EntryPath path, boolean whole) {
+        if (!whole) {
+            changes.replace(path);
+        }
+    }
+
+    private void readEntry(
+            OpenDirectory parent, EntryPath path, Inode inode, FileStatus status, boolean stamped)
             throws IOException {
-        FileStatus status = inode.status();
-        if (status.isMountPoint()) {
-            throw new IOException(
-                    path + " is a mount point; a protected volume must not contain one");
-        }
-        if (status.type() == FileType.DIRECTORY) {
-            scanDirectory(path, inode, status);
-            return;
-        }
-        // The pause does not wait for writeback, so a file that it reads gets no stamp.
-        boolean stamped =
-                clones == null
-                        && stampsAreReliable
-                        && ChangeStamps.isSettled(status, fileClockNanos);
-        if (stamped) {
-            stamps.record(ordinal, status);
-        }
+        record(status, stamped);
         FileMetadata metadata = FileMetadata.read(inode, status);
         if (status.type() == FileType.REGULAR) {
             try (OpenFile file = inode.openForReading()) {
@@ -181,17 +216,26 @@ final class VolumeScanner {
                     file.writeBack();
                 }
                 if (!stamped && clones == null && willBeCloned(parent, file, status)) {
-                    // The final pass replaces this entry.
+                    // The final pass replaces these entries, and compares the file with their
+                    // pages.
                     busy.add(inode.openForReading());
-                    write(new ManifestEntry(path, metadata, new Data(previousPages(path), false)));
+                    if (previous.advanceTo(path) && previous.entry().content() instanceof Data) {
+                        copyPrevious(path);
+                    } else {
+                        manifest.write(
+                                ManifestEntry.ofSegment(path, metadata, PageDigests.EMPTY, false));
+                    }
                 } else {
                     readFile(parent, path, metadata, file, status);
                 }
             }
         } else if (status.type() == FileType.SYMLINK) {
-            write(new ManifestEntry(path, metadata, new ManifestEntry.Symlink(inode.readLink())));
+            manifest.write(
+                    new ManifestEntry(path, metadata, new ManifestEntry.Symlink(inode.readLink())));
         } else {
-            write(new ManifestEntry(path, metadata, new ManifestEntry.Node(status.deviceNumber())));
+            manifest.write(
+                    new ManifestEntry(
+                            path, metadata, new ManifestEntry.Node(status.deviceNumber())));
         }
         rememberLink(path, status);
     }
@@ -206,18 +250,16 @@ final class VolumeScanner {
         long sizeBytes = status.sizeBytes();
         manifest.checkRoomFor(Math.min(sizeBytes, status.allocatedBytes()));
         boolean sparse = status.allocatedBytes() < sizeBytes;
-        PageDigests before = previousPages(path);
         OpenFile clone =
                 (clones != null && isWorthCloning(status)) ? clones.tryClone(parent, file) : null;
         if (clones != null && clone != null) {
-            clones.defer(new FileClones.Pending(clone, sizeBytes, sparse, ordinal, before));
-            write(new ManifestEntry(path, metadata, new Data(PageDigests.EMPTY, sparse)));
+            clones.defer(new FileDigester.Source(path, metadata, clone, sizeBytes, sparse));
+            manifest.write(ManifestEntry.ofSegment(path, metadata, PageDigests.EMPTY, sparse));
         } else {
-            write(
-                    new ManifestEntry(
-                            path,
-                            metadata,
-                            new Data(digester.read(file, sizeBytes, sparse, before), sparse)));
+            digester.read(
+                    new FileDigester.Source(path, metadata, file, sizeBytes, sparse),
+                    previous,
+                    manifest);
         }
     }
 
@@ -243,22 +285,26 @@ final class VolumeScanner {
         return mayClone && status.sizeBytes() >= FileClones.MIN_FILE_BYTES;
     }
 
-    private PageDigests previousPages(EntryPath path) throws IOException {
-        return previous.advanceTo(path) ? previous.pages() : PageDigests.EMPTY;
+    /**
+     * Copies the entry at which the previous manifest stands, with the further segments of its
+     * file.
+     */
+    private void copyPrevious(EntryPath path) throws IOException {
+        do {
+            manifest.copy(previous);
+        } while (previous.next() && path.contains(previous.path()));
+    }
+
+    /** Records the entry that is written next, which is not a directory. */
+    private void record(FileStatus status, boolean stamped) throws IOException {
+        stamps.record(manifest.nextOrdinal(), status, stamped);
+        unsure.set(manifest.nextOrdinal(), !stamped || status.linkCount() > 1);
     }
 
     private void rememberLink(EntryPath path, FileStatus status) throws IOException {
         if (status.linkCount() > 1) {
+            heap.take(path.heapBytes());
             firstLinks.put(new InodeId(status.fileSystem(), status.inode()), path);
-            nameHeapBytes += LINK_OVERHEAD_BYTES + path.encoded().length();
-            if (nameHeapBytes > GenerationLimits.MAX_NAME_HEAP_BYTES) {
-                throw new IOException("the volume has too many hard links for the agent's memory");
-            }
         }
-    }
-
-    private void write(ManifestEntry entry) throws IOException {
-        ordinal++;
-        manifest.write(entry);
     }
 }

@@ -1,6 +1,8 @@
 package dev.portolan.replication.generation;
 
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * Stops the writers of a volume group for the last step of a snapshot. The snapshot begins the
@@ -18,6 +20,14 @@ public interface WritePause {
 
         /** Returns true if the application flushed its state first, through a hook. */
         boolean applicationConsistent();
+
+        /**
+         * Returns the IDs of all paused processes, or empty if they are not known. With them, a
+         * snapshot need not list the volumes in the pause.
+         */
+        default Optional<List<Long>> writers() {
+            return Optional.empty();
+        }
 
         /** Resumes the writers. If this throws, the snapshot is discarded. */
         @Override
@@ -45,12 +55,18 @@ public interface WritePause {
 
     /** Returns a pause in progress for which the application did not prepare. */
     static Paused crashConsistent(Instant since, Runnable resume) {
-        return paused(since, /* prepared= */ false, resume);
+        return paused(since, /* prepared= */ false, Optional.empty(), resume);
     }
 
     /** Returns a pause in progress, which is application-consistent if a hook has prepared it. */
-    static Paused paused(Instant since, boolean prepared, Runnable resume) {
+    static Paused paused(
+            Instant since, boolean prepared, Optional<List<Long>> processes, Runnable resume) {
         return new Paused() {
+            @Override
+            public Optional<List<Long>> writers() {
+                return processes;
+            }
+
             @Override
             public Instant since() {
                 return since;

@@ -12,8 +12,10 @@ import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.model.volume.VolumeGroup;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The controller's record of all lease terms under which a member may still write one volume group.
@@ -41,8 +43,18 @@ public record VolumeLease(GroupName group, Epoch epoch, ClusterName holder, List
      *
      * @param guarded whether the primary's agent last reported that it stops every pod when the
      *     lease ends
+     * @param confirmed for terms with an enforced RPO, a time after which the primary has used no
+     *     earlier ones
      */
-    public record Entry(LeaseTerms terms, boolean guarded) {
+    public record Entry(LeaseTerms terms, boolean guarded, Optional<Instant> confirmed) {
+        public Entry {
+            confirmed = confirmed == null ? Optional.empty() : confirmed;
+        }
+
+        public Entry(LeaseTerms terms, boolean guarded) {
+            this(terms, guarded, Optional.empty());
+        }
+
         /**
          * Returns the placeholder for any terms that a member was given before the record was lost.
          */
@@ -60,6 +72,33 @@ public record VolumeLease(GroupName group, Epoch epoch, ClusterName holder, List
         EncodedEntries {
             entries = Json.listOrEmpty(entries);
         }
+    }
+
+    /**
+     * Returns the RPO, in seconds, if the primary of an epoch cannot write for longer than that
+     * after a replica's newest snapshot. Terms that were confirmed before that time, and all later
+     * ones, must enforce it for this replica.
+     */
+    public Optional<Long> enforcedRpo(
+            Epoch primaryEpoch, ClusterName replica, Instant snapshotTime) {
+        long seconds = 0;
+        for (Entry entry : entries.reversed()) {
+            Optional<LeaseTerms.EnforcedRpo> rpo =
+                    entry.terms()
+                            .rpo()
+                            .filter(limit ->
+                                    limit.replicas().contains(replica)
+                                            && entry.guarded()
+                                            && entry.terms().epoch().equals(primaryEpoch));
+            if (rpo.isEmpty()) {
+                break;
+            }
+            seconds = Math.max(seconds, rpo.get().seconds());
+            if (entry.confirmed().filter(snapshotTime.plusSeconds(seconds)::isAfter).isPresent()) {
+                return Optional.of(seconds);
+            }
+        }
+        return Optional.empty();
     }
 
     public ResourceKey key() {

@@ -12,7 +12,8 @@ import java.util.TreeMap;
  * An open file descriptor, with the operations on its inode's metadata. They reach that inode
  * whatever happens to its name meanwhile. Callers must not close it while another thread uses it.
  */
-public sealed class Descriptor implements AutoCloseable permits Inode, OpenDirectory, OpenFile {
+public sealed class Descriptor implements AutoCloseable
+        permits FileSystemEvents, Inode, OpenDirectory, OpenFile {
     private static final boolean ARM64 = System.getProperty("os.arch").equals("aarch64");
 
     static final int AT_FDCWD = -100;

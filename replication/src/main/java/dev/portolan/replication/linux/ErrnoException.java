@@ -8,9 +8,11 @@ public final class ErrnoException extends IOException {
     static final int ENOENT = 2;
     static final int EINTR = 4;
     static final int ENXIO = 6;
+    static final int EAGAIN = 11;
     static final int ENOSYS = 38;
     static final int ENODATA = 61;
     static final int EOPNOTSUPP = 95;
+    static final int ESTALE = 116;
 
     private static final long serialVersionUID = 1L;
 

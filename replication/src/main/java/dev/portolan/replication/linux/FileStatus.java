@@ -1,6 +1,7 @@
 package dev.portolan.replication.linux;
 
 import java.nio.ByteBuffer;
+import java.util.OptionalLong;
 
 /**
  * The result of statx(2).
@@ -45,6 +46,16 @@ public record FileStatus(
                 statx.getLong(32),
                 makedev(statx.getInt(128), statx.getInt(132)),
                 (statx.getLong(8) & ATTRIBUTE_MOUNT_ROOT) != 0);
+    }
+
+    /**
+     * Returns the inode number in a {@code struct statx} of a regular file. Others, such as an
+     * eventfd, may have no type.
+     */
+    static OptionalLong inodeOfRegularFile(ByteBuffer statx) {
+        return (statx.getShort(28) & FileType.MASK) == FileType.REGULAR.bits()
+                ? OptionalLong.of(statx.getLong(32))
+                : OptionalLong.empty();
     }
 
     private static long makedev(long major, long minor) {

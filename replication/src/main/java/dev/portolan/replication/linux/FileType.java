@@ -10,7 +10,7 @@ public enum FileType {
     SYMLINK(0120000),
     SOCKET(0140000);
 
-    private static final int MASK = 0170000;
+    static final int MASK = 0170000;
     private static final FileType[] ALL = values();
 
     private final int bits;

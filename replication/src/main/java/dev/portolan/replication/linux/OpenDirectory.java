@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * An open directory. Every operation takes one name, never a path, and never follows a symbolic
@@ -33,16 +34,30 @@ public final class OpenDirectory extends Descriptor {
                 && !text.equals("..");
     }
 
+    /** A limit on the heap that a list takes. */
+    @FunctionalInterface
+    public interface HeapMeter {
+        /** Counts more bytes, and throws if they are too many. */
+        void take(long bytes) throws IOException;
+    }
+
+    /** Like {@link #list(HeapMeter)}, with a fixed limit. */
+    public List<String> list(long maxHeapBytes) throws IOException {
+        var total = new AtomicLong();
+        return list(bytes -> {
+            if (total.addAndGet(bytes) > maxHeapBytes) {
+                throw new IOException(this + " has too many entries for the agent's memory");
+            }
+        });
+    }
+
     /**
      * Returns the names in ascending order. Call it once. A name that was created again during the
      * call may appear twice.
-     *
-     * @throws IOException if the list would take more than {@code maxHeapBytes}
      */
-    public List<String> list(long maxHeapBytes) throws IOException {
+    public List<String> list(HeapMeter meter) throws IOException {
         Scratch scratch = Scratch.current();
         List<String> names = new ArrayList<>();
-        long heapBytes = 0;
         while (true) {
             long length = SystemCall.GETDENTS64.call(fd, scratch.dataAddress, Scratch.DATA_BYTES);
             if (length == 0 || length == -ErrnoException.ENOENT) {
@@ -50,6 +65,7 @@ public final class OpenDirectory extends Descriptor {
                 return names;
             }
             check("list", length);
+            long heapBytes = 0;
             int offset = 0;
             while (offset < length) {
                 int recordBytes = scratch.data.getShort(offset + DIRENT_LENGTH_OFFSET);
@@ -63,9 +79,7 @@ public final class OpenDirectory extends Descriptor {
                 }
                 offset += recordBytes;
             }
-            if (heapBytes > maxHeapBytes) {
-                throw new IOException(this + " has too many entries for the agent's memory");
-            }
+            meter.take(heapBytes);
         }
     }
 

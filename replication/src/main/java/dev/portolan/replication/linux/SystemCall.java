@@ -46,6 +46,10 @@ enum SystemCall {
     CHMOD,
     UTIMENSAT,
     CLOCK_GETTIME,
+    READ(true),
+    FANOTIFY_INIT,
+    FANOTIFY_MARK,
+    OPEN_BY_HANDLE_AT,
     STRERROR(true);
 
     private final boolean returnsLong;

@@ -3,7 +3,6 @@ package dev.portolan.replication.mover;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.replication.ReplicationException;
-import dev.portolan.replication.generation.GenerationLimits;
 import dev.portolan.replication.generation.GenerationManifest;
 import dev.portolan.replication.generation.GenerationStore;
 import dev.portolan.replication.pages.PageReader;
@@ -126,7 +125,7 @@ public final class GenerationSender {
 
         private BitSet receiveNeededPages() throws IOException {
             var bitmap = new ByteArrayOutputStream();
-            while (bitmap.size() <= Math.ceilDiv(GenerationLimits.MAX_PAGES, Byte.SIZE)) {
+            while (bitmap.size() <= Math.ceilDiv(manifest.pageCount(), Byte.SIZE)) {
                 FrameChannel.Frame frame = channel.expect(FrameType.NEED, FrameType.NEED_END);
                 if (frame.type() == FrameType.NEED_END) {
                     return BitSet.valueOf(bitmap.toByteArray());

@@ -4,7 +4,6 @@ import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.generation.GenerationManifest;
 import dev.portolan.replication.generation.GenerationStore;
 import dev.portolan.replication.generation.ManifestReader;
-import dev.portolan.replication.generation.PageDigests;
 import dev.portolan.replication.generation.StagedGeneration;
 import dev.portolan.replication.pages.PageDigest;
 import dev.portolan.replication.pages.PageReader;
@@ -15,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The receiver's side of one admitted transfer. Requests the pages that the store lacks, and checks
@@ -72,7 +72,7 @@ final class IncomingTransfer {
         BitSet needed =
                 keepAlive.during(() -> {
                     checkAnnounced(staged.readManifest());
-                    return findMissingPages(staged.manifestFile());
+                    return findMissingPages(staged.manifestFile(), newest.map(store::manifestFile));
                 });
         byte[] bitmap = needed.toByteArray();
         for (int offset = 0; offset < bitmap.length; offset += FrameChannel.MAX_PAYLOAD_BYTES) {
@@ -106,22 +106,19 @@ final class IncomingTransfer {
     }
 
     /** Returns the numbers of the pages to request, after checking that the disk can hold them. */
-    private BitSet findMissingPages(Path manifestFile) throws IOException {
+    private BitSet findMissingPages(Path manifestFile, Optional<Path> complete) throws IOException {
         var missing = new BitSet();
-        long missingBytes = 0;
-        int number = 0;
-        try (ManifestReader entries = ManifestReader.open(manifestFile)) {
-            while (entries.next()) {
-                PageDigests file = entries.pages();
-                for (int page = 0; page < file.count(); page++, number++) {
-                    if (!store.pages().contains(file.digest(page))) {
+        var missingBytes = new AtomicLong();
+        ManifestReader.forEachNewPage(
+                manifestFile,
+                complete,
+                (entry, index, number) -> {
+                    if (!store.pages().contains(entry.pages().digest(index))) {
                         missing.set(number);
-                        missingBytes += file.length(page);
+                        missingBytes.addAndGet(entry.pages().length(index));
                     }
-                }
-            }
-        }
-        store.checkRoomFor(missingBytes);
+                });
+        store.checkRoomFor(missingBytes.get());
         return missing;
     }
 

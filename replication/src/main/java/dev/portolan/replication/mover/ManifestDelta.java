@@ -1,5 +1,6 @@
 package dev.portolan.replication.mover;
 
+import dev.portolan.replication.generation.GenerationLimits;
 import dev.portolan.replication.generation.ManifestReader;
 import dev.portolan.replication.generation.PageDigests;
 import dev.portolan.replication.pages.PageDigest;
@@ -17,13 +18,13 @@ import java.util.Optional;
 
 /**
  * Transfers a manifest file as its differences from a base manifest that both sides have. The
- * instructions are {@code COPY u32 skip, u32 length}, which reads forward in the base, and {@code
- * LITERAL u32 length, bytes}. Without a base, there are only literals.
+ * instructions are {@code COPY u64 skip, u64 length}, which reads forward in the base, and {@code
+ * LITERAL u64 length, bytes}. Without a base, there are only literals.
  */
 final class ManifestDelta {
     private static final byte COPY = 1;
     private static final byte LITERAL = 2;
-    private static final int MAX_INSTRUCTION_BYTES = 9;
+    private static final int MAX_INSTRUCTION_BYTES = 17;
     private static final int BUFFER_BYTES = 1 << 16;
 
     private final FrameChannel channel;
@@ -103,9 +104,7 @@ final class ManifestDelta {
     private void emitCopy() throws IOException {
         if (copyEnd > copyStart) {
             makeRoom();
-            frame.put(COPY)
-                    .putInt((int) (copyStart - baseOffset))
-                    .putInt((int) (copyEnd - copyStart));
+            frame.put(COPY).putLong(copyStart - baseOffset).putLong(copyEnd - copyStart);
             baseOffset = copyEnd;
             copyStart = copyEnd;
         }
@@ -116,7 +115,7 @@ final class ManifestDelta {
             emitCopy();
             makeRoom();
             int length = Math.min(bytes.remaining(), frame.remaining() - MAX_INSTRUCTION_BYTES);
-            frame.put(LITERAL).putInt(length).put(bytes.slice(bytes.position(), length));
+            frame.put(LITERAL).putLong(length).put(bytes.slice(bytes.position(), length));
             bytes.position(bytes.position() + length);
         }
     }
@@ -155,9 +154,10 @@ final class ManifestDelta {
                 while (in.hasRemaining()) {
                     boolean isCopy = in.get() == COPY;
                     if (isCopy) {
-                        baseFile.skipNBytes(Integer.toUnsignedLong(in.getInt()));
+                        baseFile.skipNBytes(in.getLong());
                     }
-                    long length = Integer.toUnsignedLong(in.getInt());
+                    long length =
+                            Math.clamp(in.getLong(), 0, GenerationLimits.MAX_MANIFEST_BYTES + 1);
                     totalBytes += length;
                     ManifestReader.checkFileSize(totalBytes);
                     for (long done = 0; done < length; done += buffer.length) {

@@ -5,6 +5,7 @@ import dev.portolan.replication.agent.PodFence;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.Map;
 
 /**
  * Freezes pods for snapshots. A pod that uses several volume groups stays frozen until the last of
- * their snapshots has ended. Thread-safe.
+ * their snapshots has ended, and for as long as the {@link Watchdog} pauses it. Thread-safe.
  */
 final class CgroupFreezer {
     private static final Duration FREEZE_TIMEOUT = Duration.ofSeconds(5);
@@ -20,16 +21,36 @@ final class CgroupFreezer {
     /** Guarded by this. */
     private final Map<PodCgroup, Integer> freezeCounts = new HashMap<>();
 
+    private final Watchdog watchdog;
+
+    CgroupFreezer(Watchdog watchdog) {
+        this.watchdog = watchdog;
+    }
+
     PodFence.Frozen freeze(List<PodCgroup> pods) {
         synchronized (this) {
             pods.forEach(pod -> freezeCounts.merge(pod, 1, Integer::sum));
         }
-        PodFence.Frozen frozen = () -> thaw(pods);
+
         try {
             NodeWait.until(FREEZE_TIMEOUT, "the pods did not freeze", () -> tryFreeze(pods));
-            return frozen;
+            List<Long> processes = new ArrayList<>();
+            for (PodCgroup pod : pods) {
+                processes.addAll(pod.processes());
+            }
+            return new PodFence.Frozen() {
+                @Override
+                public List<Long> processes() {
+                    return processes;
+                }
+
+                @Override
+                public void close() {
+                    thaw(pods);
+                }
+            };
         } catch (IOException e) {
-            frozen.close();
+            thaw(pods);
             throw new ReplicationException("cannot pause the application for a snapshot", e);
         }
     }
@@ -62,7 +83,9 @@ final class CgroupFreezer {
     /** Thaws pods that no snapshot has frozen, such as those of an agent that died in one. */
     synchronized void thawUnlessInUse(Collection<PodCgroup> pods) throws IOException {
         for (PodCgroup pod : pods) {
-            if (!freezeCounts.containsKey(pod)) {
+            if (!freezeCounts.containsKey(pod)
+                    && pod.isFreezeRequested()
+                    && !watchdog.pauses(pod)) {
                 pod.setFrozen(false);
             }
         }

@@ -21,6 +21,11 @@ import java.util.Optional;
 record LocalPod(
         Document object, Optional<PodCgroup> cgroup, boolean hasProcesses, Optional<Long> gate) {
 
+    /**
+     * A field that {@link #reduce} adds to the spec, from which it drops the other init containers.
+     */
+    private static final String STARTS_WITH_GATE = "startsWithGate";
+
     static boolean usesAny(Document pod, Namespace namespace, List<String> claims) {
         return pod.namespace().equals(namespace)
                 && pod.items("spec", "volumes").stream()
@@ -38,7 +43,15 @@ record LocalPod(
                 pod.edit(root -> {
                     root.withObject("/metadata")
                             .retain("name", "namespace", "uid", "deletionTimestamp");
-                    root.withObject("/spec").retain("initContainers");
+                    root.withObject("/spec")
+                            .retain("initContainers")
+                            .put(
+                                    STARTS_WITH_GATE,
+                                    pod.at("spec", "initContainers")
+                                            .path(0)
+                                            .path("name")
+                                            .asText()
+                                            .equals(GateContainer.NAME));
                     root.withObject("/status").retain("initContainerStatuses");
                     claims.stream()
                             .distinct()
@@ -63,6 +76,13 @@ record LocalPod(
 
     boolean isGated() {
         return GateContainer.isIn(object);
+    }
+
+    /**
+     * Returns false if the pod has no gate, or a webhook has put another init container before it.
+     */
+    boolean startsWithGate() {
+        return object.at("spec", STARTS_WITH_GATE).asBoolean();
     }
 
     boolean isHolder() {

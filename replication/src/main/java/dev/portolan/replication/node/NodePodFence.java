@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -38,7 +39,7 @@ public final class NodePodFence implements PodFence {
     private final LocalPods pods;
     private final Watchdog watchdog;
     private final HolderPod holder;
-    private final CgroupFreezer freezer = new CgroupFreezer();
+    private final CgroupFreezer freezer;
 
     /** The groups that have admitted each waiting gate process. Guarded by this. */
     private final Map<Long, Set<GroupClaims>> admissions = new HashMap<>();
@@ -56,6 +57,7 @@ public final class NodePodFence implements PodFence {
         this.pods = pods;
         this.watchdog = watchdog;
         holder = new HolderPod(node, image);
+        freezer = new CgroupFreezer(watchdog);
     }
 
     @Override
@@ -85,12 +87,12 @@ public final class NodePodFence implements PodFence {
     }
 
     @Override
-    public void extend(GroupClaims group, Supplier<Duration> remaining) {
+    public void extend(GroupClaims group, Supplier<Allowance> remaining) {
         arm(group, pods.using(group), remaining);
     }
 
     @Override
-    public synchronized void admit(GroupClaims group, Supplier<Duration> remaining) {
+    public synchronized void admit(GroupClaims group, Supplier<Allowance> remaining) {
         // The gates are found before the pods are armed. If the watchdog fires in between, it kills
         // them, and the signal reaches nothing.
         List<LocalPod> found = pods.using(group);
@@ -129,24 +131,69 @@ public final class NodePodFence implements PodFence {
      * nothing, because the kubelet would restart it.
      */
     private synchronized boolean arm(
-            GroupClaims group, List<LocalPod> found, Supplier<Duration> remaining) {
+            GroupClaims group, List<LocalPod> found, Supplier<Allowance> remaining) {
         try {
             Duration now = Watchdog.uptime();
-            Duration left = remaining.get();
-            if (!left.isPositive() || stopping.contains(group.name())) {
+            Allowance left = remaining.get();
+            if (!left.lease().isPositive() || stopping.contains(group.name())) {
                 return false;
             }
             Set<PodCgroup> guarded = new LinkedHashSet<>(watchdog.armed(group.name()));
             found.stream()
                     .filter(LocalPod::isGated)
                     .forEach(pod -> pod.cgroup().ifPresent(guarded::add));
-            watchdog.arm(group.name(), now.plus(left), guarded);
+            Set<PodCgroup> pausing = new LinkedHashSet<>(guarded);
+            if (left.writes().filter(time -> !time.isPositive()).isPresent()) {
+                // A frozen pod could neither mount the claims for the snapshot that ends the pause,
+                // nor terminate.
+                found.stream()
+                        .filter(pod -> !pod.mayWrite())
+                        .forEach(pod -> pod.cgroup().ifPresent(pausing::remove));
+                watchdog.kill(
+                        group.name(),
+                        cgroups(
+                                found,
+                                pod -> pod.isTerminating() && pod.isGated() && pod.mayWrite()));
+            }
+            watchdog.arm(
+                    group.name(),
+                    now.plus(left.lease()),
+                    guarded,
+                    left.writes().map(time -> new Watchdog.Pause(now.plus(time), pausing)));
+            watchdog.hold(group.name(), List.of());
             armFailures.remove(group.name());
             freezer.thawUnlessInUse(guarded);
+            freezer.thawUnlessInUse(cgroups(found, pod -> !pod.isGated()));
             return true;
         } catch (IOException e) {
             armFailures.put(group.name(), "the watchdog cannot be armed: " + e.getMessage());
             throw new ReplicationException("cannot arm the watchdog for " + group.name(), e);
+        }
+    }
+
+    private static List<PodCgroup> cgroups(List<LocalPod> found, Predicate<LocalPod> filter) {
+        return found.stream().filter(filter).flatMap(pod -> pod.cgroup().stream()).toList();
+    }
+
+    @Override
+    public synchronized void expire(GroupClaims group) {
+        try {
+            if (!watchdog.isDone(group.name())) {
+                watchdog.expire(group.name());
+                return;
+            }
+            List<PodCgroup> unguarded =
+                    cgroups(pods.using(group), pod -> pod.mayWrite() && !pod.startsWithGate());
+            if (!watchdog.held(group.name()).containsAll(unguarded)) {
+                LOG.warn(
+                        "event=pods-frozen group={} pods={} reason=\"they can write before any"
+                            + " gate, and the lease has ended\"",
+                        group.name(),
+                        unguarded.size());
+                watchdog.hold(group.name(), unguarded);
+            }
+        } catch (IOException e) {
+            throw new ReplicationException("cannot stop the pods of " + group.name(), e);
         }
     }
 
@@ -197,7 +244,10 @@ public final class NodePodFence implements PodFence {
                     group.name(),
                     targets.size());
         }
-        watchdog.arm(group.name(), Duration.ZERO, targets);
+        // The watchdog thaws a pod when it kills it.
+        targets.addAll(watchdog.held(group.name()));
+        watchdog.hold(group.name(), List.of());
+        watchdog.arm(group.name(), Duration.ZERO, targets, Optional.empty());
     }
 
     @Override
@@ -217,11 +267,7 @@ public final class NodePodFence implements PodFence {
 
     @Override
     public Frozen freeze(GroupClaims group) {
-        return freezer.freeze(
-                pods.using(group).stream()
-                        .filter(LocalPod::mayWrite)
-                        .flatMap(pod -> pod.cgroup().stream())
-                        .toList());
+        return freezer.freeze(cgroups(pods.using(group), LocalPod::mayWrite));
     }
 
     @Override
@@ -249,8 +295,7 @@ public final class NodePodFence implements PodFence {
     public void release(GroupClaims group) {
         try {
             synchronized (this) {
-                freezer.thawUnlessInUse(watchdog.armed(group.name()));
-                watchdog.disarm(group.name());
+                freezer.thawUnlessInUse(watchdog.disarm(group.name()));
                 armFailures.remove(group.name());
             }
         } catch (IOException e) {

@@ -94,6 +94,13 @@ record PodCgroup(Path directory) {
                 : !read("cgroup.events").contains("frozen 0");
     }
 
+    boolean isFreezeRequested() throws IOException {
+        return isVersion1()
+                ? !read("freezer.state").startsWith("THAWED")
+                : Files.exists(directory.resolve("cgroup.freeze"))
+                        && read("cgroup.freeze").startsWith("1");
+    }
+
     private boolean isVersion1() {
         return Files.exists(directory.resolve("freezer.state"));
     }

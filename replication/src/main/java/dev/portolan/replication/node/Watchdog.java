@@ -2,11 +2,14 @@ package dev.portolan.replication.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+
 import dev.portolan.model.volume.GroupName;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.math.BigDecimal;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -15,16 +18,30 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
  * The agent's side of the node's watchdog, the process that kills pods when their lease ends. The
- * two share one file per group, in a directory that a reboot empties; {@code fence.c} has the
+ * two share files for each group, in a directory that a reboot empties; {@code fence.c} has the
  * format. Callers serialize the calls for one group.
  */
 public final class Watchdog {
     private static final String DIRECTORY = "/run/portolan";
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final String LEASE = ".lease";
+    private static final String HELD = ".held.lease";
+    private static final String KILLED = ".killed.lease";
+    private static final String KILL_LINE = "kill ";
+    private static final String PAUSE_LINE = "pause ";
+    private static final Duration NEVER = Duration.ofMillis(Long.MAX_VALUE);
+
+    /** Two ticks of the watchdog, after which it has seen a change of its files. */
+    private static final Duration REACTION_TIME = Duration.ofMillis(100);
+
+    /** The time from which some pods are kept frozen. Only the agent thaws them. */
+    record Pause(Duration start, Collection<PodCgroup> pods) {}
 
     private final NodeFiles node;
     private final Path program;
@@ -49,7 +66,7 @@ public final class Watchdog {
     public synchronized void ensureRunning() throws IOException {
         Path directory = node.resolve(nodeDirectory);
         if (!isRunning(directory)) {
-            Files.createDirectories(directory);
+
             List<String> arguments = new ArrayList<>(List.of("watchdog", nodeDirectory));
             arguments.addAll(startOptions);
             run(arguments);
@@ -72,25 +89,102 @@ public final class Watchdog {
                 new BigDecimal(text.substring(0, text.indexOf(' '))).movePointRight(3).longValue());
     }
 
-    /** Replaces the pods that the watchdog kills for a group, and the time at which it does. */
-    void arm(GroupName group, Duration deadline, Collection<PodCgroup> pods) throws IOException {
+    /**
+     * Replaces the pods that the watchdog kills for a group, the time at which it does, and their
+     * pause.
+     */
+    void arm(GroupName group, Duration deadline, Collection<PodCgroup> pods, Optional<Pause> pause)
+            throws IOException {
+        write(file(group, LEASE), deadline, pods, pause);
+    }
+
+    /** Kills the armed pods now. */
+    void expire(GroupName group) throws IOException {
         ensureRunning();
-        var content = new StringBuilder().append(deadline.toMillis()).append('\n');
-        pods.forEach(pod -> content.append(node.onNode(pod.directory())).append('\n'));
+        if (Files.exists(file(group, LEASE))) {
+            arm(group, Duration.ZERO, armed(group), Optional.empty());
+        }
+    }
+
+    /** Kills some of a group's pods, without waiting. */
+    void kill(GroupName group, List<PodCgroup> pods) throws IOException {
+        if (!pods.isEmpty()) {
+            write(file(group, KILLED), Duration.ZERO, pods, Optional.empty());
+        }
+    }
+
+    /** Replaces the pods that stay frozen for a group, whatever its lease. */
+    void hold(GroupName group, List<PodCgroup> pods) throws IOException {
+        if (pods.isEmpty()) {
+            Files.deleteIfExists(file(group, HELD));
+        } else {
+            write(file(group, HELD), NEVER, List.of(), Optional.of(new Pause(Duration.ZERO, pods)));
+        }
+    }
+
+    private void write(
+            Path file, Duration deadline, Collection<PodCgroup> pods, Optional<Pause> pause)
+            throws IOException {
+        ensureRunning();
+        var content =
+                new StringBuilder()
+                        .append(deadline.toMillis())
+                        .append(' ')
+                        .append(pause.map(Pause::start).orElse(NEVER).toMillis())
+                        .append('\n');
+        pods.forEach(pod -> content.append(line(KILL_LINE, pod)).append('\n'));
+        pause.ifPresent(paused ->
+                paused.pods().forEach(pod -> content.append(line(PAUSE_LINE, pod)).append('\n')));
         // During an upgrade, two agents arm the same group.
         Path draft =
-                Files.writeString(file(group, ".draft-" + ProcessHandle.current().pid()), content);
-        Files.move(draft, file(group, ".lease"), StandardCopyOption.ATOMIC_MOVE);
+                Files.writeString(
+                        Path.of(file + ".draft-" + ProcessHandle.current().pid()), content);
+        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private String line(String kind, PodCgroup pod) {
+        return kind + node.onNode(pod.directory());
     }
 
     /** Returns the pods that are armed for a group, also by an earlier process of the agent. */
     List<PodCgroup> armed(GroupName group) throws IOException {
+        return pods(file(group, LEASE), KILL_LINE);
+    }
+
+    List<PodCgroup> held(GroupName group) throws IOException {
+        return pods(file(group, HELD), PAUSE_LINE);
+    }
+
+    private List<PodCgroup> pods(Path file, String kind) throws IOException {
+        return lines(file).stream()
+                .filter(line -> line.startsWith(kind))
+                .map(line -> new PodCgroup(node.resolve(line.substring(kind.length()))))
+                .filter(PodCgroup::exists)
+                .toList();
+    }
+
+    /** Returns true if any group's pause has begun for a pod. */
+    boolean pauses(PodCgroup pod) throws IOException {
+        if (!Files.isDirectory(node.resolve(nodeDirectory))) {
+            return false;
+        }
+        try (DirectoryStream<Path> files =
+                Files.newDirectoryStream(node.resolve(nodeDirectory), "*" + LEASE)) {
+            for (Path file : files) {
+                List<String> lines = lines(file);
+                if (lines.contains(line(PAUSE_LINE, pod))
+                        && Long.parseLong(lines.getFirst().replaceFirst(".* ", ""))
+                                <= uptime().toMillis()) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static List<String> lines(Path file) throws IOException {
         try {
-            return Files.readAllLines(file(group, ".lease")).stream()
-                    .skip(1)
-                    .map(line -> new PodCgroup(node.resolve(line)))
-                    .filter(PodCgroup::exists)
-                    .toList();
+            return Files.readAllLines(file);
         } catch (NoSuchFileException e) {
             return List.of();
         }
@@ -98,11 +192,19 @@ public final class Watchdog {
 
     /** Returns true if no deadline is set for a group, and all pods of an expired one are dead. */
     boolean isDone(GroupName group) {
-        return !Files.exists(file(group, ".lease")) && !Files.exists(file(group, ".lease.expired"));
+        return !Files.exists(file(group, LEASE)) && !Files.exists(file(group, LEASE + ".expired"));
     }
 
-    void disarm(GroupName group) throws IOException {
-        Files.deleteIfExists(file(group, ".lease"));
+    /**
+     * Removes a group's deadlines, and returns its pods once the watchdog no longer freezes them.
+     */
+    List<PodCgroup> disarm(GroupName group) throws IOException {
+        List<PodCgroup> pods = new ArrayList<>(armed(group));
+        pods.addAll(held(group));
+        Files.deleteIfExists(file(group, LEASE));
+        Files.deleteIfExists(file(group, HELD));
+        Uninterruptibles.sleepUninterruptibly(REACTION_TIME);
+        return pods;
     }
 
     /** Lets a gate container exit. */

@@ -9,6 +9,7 @@ import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RestorePoint;
+import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.recovery.GrantCause;
 import dev.portolan.replication.recovery.GroupDecision;
 import dev.portolan.replication.recovery.MoveReversal;
@@ -74,7 +75,13 @@ public final class RecoveryRecorder {
         if (raises.isEmpty()) {
             recovery =
                     recovery.map(move ->
-                            isFenced(move, decisions) ? move.fencedAt(context.now().wall()) : move);
+                                    isFenced(move, decisions)
+                                            ? move.fencedAt(context.now().wall())
+                                            : move)
+                            .map(move ->
+                                    lastConfirmedSnapshot(context.view(), move)
+                                            .map(move::pausedAfter)
+                                            .orElse(move));
         }
         return status.withRecoveries(recovery, before.lastRecovery(), suspended);
     }
@@ -176,6 +183,25 @@ public final class RecoveryRecorder {
                 Optional.ofNullable(group.volumeGroups().get(raise.primary()))
                         .map(replica -> replica.status().generationEpoch())
                         .orElse(Epoch.NONE);
+        Optional<Long> rpoSeconds =
+                group.lease()
+                        .filter(_ -> replicaEpoch.equals(raise.expected()))
+                        .flatMap(observed ->
+                                observed.lease()
+                                        .enforcedRpo(
+                                                raise.expected(), raise.primary(), snapshotTime));
+        Optional<Recovery> earlierLoss = recovery.filter(move -> move.lostAfter().isPresent());
+        if (earlierLoss.isPresent()) {
+            // Another group of this failover keeps the bound, and any other loss ends it.
+            rpoSeconds =
+                    rpoSeconds.flatMap(seconds ->
+                            earlierLoss
+                                    .filter(move ->
+                                            move.from().equals(from)
+                                                    && move.to().equals(raise.primary()))
+                                    .flatMap(Recovery::enforcedRpoSeconds)
+                                    .map(other -> Math.max(seconds, other)));
+        }
         return Optional.of(
                 recovery.map(move ->
                                 RestoreRecord.interrupted(
@@ -187,7 +213,43 @@ public final class RecoveryRecorder {
                                         raise.primary(),
                                         start))
                         .granted(raise.primary(), raise.expected().next(), raise.floor())
-                        .failedOver(snapshotTime));
+                        .failedOver(snapshotTime, rpoSeconds));
+    }
+
+    /**
+     * Returns the time of the last snapshot that the new primary took from the old one, once it
+     * takes no more for any group.
+     */
+    private static Optional<Instant> lastConfirmedSnapshot(ApplicationView view, Recovery move) {
+        List<Instant> times =
+                view.groups().stream()
+                        .flatMap(group ->
+                                group
+                                        .grant()
+                                        .filter(grant -> grant.primary().equals(move.to()))
+                                        .flatMap(grant ->
+                                                group.primaryStatus()
+                                                        .filter(status ->
+                                                                status.epochSeen()
+                                                                                .equals(
+                                                                                        grant
+                                                                                                .epoch())
+                                                                        && status.generationEpoch()
+                                                                                .next()
+                                                                                .equals(
+                                                                                        grant
+                                                                                                .epoch())
+                                                                        && status.generation()
+                                                                                        .compareTo(
+                                                                                                grant
+                                                                                                        .floor())
+                                                                                >= 0))
+                                        .flatMap(VolumeGroupStatus::cutTime)
+                                        .stream())
+                        .toList();
+        return times.stream()
+                .max(Comparator.naturalOrder())
+                .filter(_ -> times.size() == view.groups().size());
     }
 
     private static Recovery withGrants(Recovery move, List<GroupDecision> decisions) {

@@ -7,27 +7,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
- * A pack file and its table of contents. The file has the pages back to back; then for each page
- * its digest and its u32 end offset; then the u32 page count and a CRC-32C of the table.
+ * A pack file, which has pages back to back and then a {@link PackTable}, and what this process
+ * knows about its pages.
  *
- * <p>The {@link PageStore}'s lock guards the table and the bit sets. The pack's own lock guards its
- * path.
+ * <p>The pack's own lock guards its path, and the {@link PageStore}'s lock everything else.
  */
-@SuppressWarnings("ByteBufferBackingArray") // The table is never a slice.
 final class Pack {
     /** A pack is sealed at this size, which bounds what a crash loses of a transfer. */
     static final int TARGET_BYTES = 32 << 20;
 
     static final int MAX_PAGES = 1 << 16;
 
-    private static final int ROW_BYTES = PageDigest.BYTES + Integer.BYTES;
-    private static final int FOOTER_BYTES = 8;
+    /** The heap that a pack takes besides its bit sets. */
+    private static final int FIXED_HEAP_BYTES = 640;
 
     /** The pages that turned out to be damaged. */
     final BitSet lost = new BitSet();
@@ -38,8 +33,16 @@ final class Pack {
     /** The pages that a garbage collection in progress has found in use. */
     final BitSet marked = new BitSet();
 
-    private ByteBuffer table;
+    /** The pages of which a later pack has a copy. */
+    final BitSet superseded = new BitSet();
+
+    long markedBytes;
+
+    /** The row of the first page in the {@link PageIndex}. */
+    long firstRow = -1;
+
     private int count;
+    private int dataBytes;
     private Path path;
 
     /** The file's identity, size and time when it was last seen; empty until it is sealed. */
@@ -47,30 +50,12 @@ final class Pack {
 
     Pack(Path path) {
         this.path = path;
-        table = ByteBuffer.allocate(16 * ROW_BYTES);
     }
 
-    /** Reads a sealed pack's table, or returns empty if that is damaged. */
-    static Optional<Pack> load(Path path) throws IOException {
-        try (FileChannel file = FileChannel.open(path)) {
-            ByteBuffer footer = ByteBuffer.allocate(FOOTER_BYTES);
-            long footerOffset = file.size() - FOOTER_BYTES;
-            if (footerOffset < 0 || !readFully(file, footer, footerOffset)) {
-                return Optional.empty();
-            }
-            int count = footer.getInt(0);
-            long tableOffset = footerOffset - (long) count * ROW_BYTES;
-            if (count < 1 || count > MAX_PAGES || tableOffset < 0) {
-                return Optional.empty();
-            }
-            var pack = new Pack(path);
-            pack.count = count;
-            pack.table = ByteBuffer.allocate(count * ROW_BYTES);
-            pack.fingerprint = fingerprint(path);
-            return (readFully(file, pack.table, tableOffset) && pack.checksum() == footer.getInt(4))
-                    ? Optional.of(pack)
-                    : Optional.empty();
-        }
+    static Pack sealed(Path path) throws IOException {
+        var pack = new Pack(path);
+        pack.fingerprint = fingerprint(path);
+        return pack;
     }
 
     /** Fills the buffer, whose position is zero. Returns false if the file ends first. */
@@ -83,32 +68,9 @@ final class Pack {
         return true;
     }
 
-    /** Adds a page to the table, and returns its slot. */
-    int append(PageDigest digest, int length) {
-        int row = count * ROW_BYTES;
-        if (row == table.capacity()) {
-            table = ByteBuffer.wrap(Arrays.copyOf(table.array(), 2 * row));
-        }
-        digest.write(table, row);
-        table.putInt(row + PageDigest.BYTES, dataBytes() + length);
-        verified.set(count);
-        return count++;
-    }
-
-    /** Returns the bytes that follow the pages in the file. */
-    ByteBuffer trailer() {
-        table = ByteBuffer.wrap(Arrays.copyOf(table.array(), count * ROW_BYTES));
-        return ByteBuffer.allocate(table.capacity() + FOOTER_BYTES)
-                .put(table.array())
-                .putInt(count)
-                .putInt(checksum())
-                .flip();
-    }
-
-    private int checksum() {
-        var crc = new CRC32C();
-        crc.update(table.array(), 0, count * ROW_BYTES);
-        return (int) crc.getValue();
+    void grow(int pageBytes) {
+        count++;
+        dataBytes += pageBytes;
     }
 
     int count() {
@@ -116,23 +78,12 @@ final class Pack {
     }
 
     int dataBytes() {
-        return offset(count);
+        return dataBytes;
     }
 
-    PageDigest digest(int slot) {
-        return PageDigest.read(table, slot * ROW_BYTES);
-    }
-
-    boolean holds(int slot, PageDigest digest) {
-        return table.getLong(slot * ROW_BYTES) == digest.first() && digest(slot).equals(digest);
-    }
-
-    int offset(int slot) {
-        return slot == 0 ? 0 : table.getInt(slot * ROW_BYTES - Integer.BYTES);
-    }
-
-    int length(int slot) {
-        return offset(slot + 1) - offset(slot);
+    /** Returns the heap that the pack takes, with two bits for each page. */
+    long heapBytes() {
+        return FIXED_HEAP_BYTES + count / 4;
     }
 
     synchronized FileChannel open() throws IOException {

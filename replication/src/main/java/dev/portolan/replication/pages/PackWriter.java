@@ -25,6 +25,7 @@ final class PackWriter {
     private final Path target;
     private final Path unsealed;
     private final Pack pack;
+    private final PackTable table = new PackTable();
     private final FileChannel file;
     private final ByteBuffer buffer;
     private final FutureTask<Pack> sealing = new FutureTask<>(this::syncAndPublish);
@@ -42,13 +43,14 @@ final class PackWriter {
         return pack;
     }
 
-    /** Appends a page without consuming it, and returns its slot. */
-    int append(PageDigest digest, ByteBuffer page) throws IOException {
+    /** Appends a page without consuming it. */
+    void append(PageDigest digest, ByteBuffer page) throws IOException {
         if (buffer.remaining() < page.remaining()) {
             flush();
         }
         buffer.put(page.duplicate());
-        return pack.append(digest, page.remaining());
+        pack.verified.set(table.count());
+        table.append(digest, page.remaining());
     }
 
     boolean isFull() {
@@ -69,7 +71,7 @@ final class PackWriter {
 
     void seal() throws IOException {
         flush();
-        write(pack.trailer());
+        write(table.encode());
         Thread.ofPlatform().daemon().name("pack-sync").start(sealing);
     }
 

@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * The garbage collector of a {@link PageStore}: deletes the packs that no generation uses, and
@@ -24,7 +23,14 @@ public final class PageCollector {
     /** The source of the digests that are in use. */
     @FunctionalInterface
     public interface Roots {
-        void forEachPage(Consumer<PageDigest> action) throws IOException;
+        void markAll(Marker marker) throws IOException;
+    }
+
+    /** Marks pages as in use. */
+    @FunctionalInterface
+    public interface Marker {
+        /** Returns false if the store lacks the page. */
+        boolean mark(PageDigest digest) throws IOException;
     }
 
     private final PageStore store;
@@ -50,8 +56,11 @@ public final class PageCollector {
         addedBytesAtLastRun = store.addedBytes();
         store.sync();
         List<Pack> packs = store.sealedPacks();
-        packs.forEach(pack -> pack.marked.clear());
-        roots.forEachPage(store::mark);
+        for (Pack pack : packs) {
+            pack.marked.clear();
+            pack.markedBytes = 0;
+        }
+        roots.markAll(store::mark);
         store.delete(packs.stream().filter(pack -> pack.marked.isEmpty()).toList());
         boolean mergeSmall =
                 packs.stream().filter(pack -> !pack.marked.isEmpty() && isSmall(pack)).count() > 1;
@@ -59,7 +68,7 @@ public final class PageCollector {
         long copiedBytes = 0;
         long lossCount = store.lossCount();
         for (Pack pack : packs) {
-            long liveBytes = pack.marked.stream().mapToLong(pack::length).sum();
+            long liveBytes = pack.markedBytes;
             if (liveBytes > 0
                     && (liveBytes <= pack.dataBytes() / 2
                             || (mergeSmall && isSmall(pack))
@@ -89,10 +98,10 @@ public final class PageCollector {
     private void copyLivePages(Pack pack) throws IOException {
         try (PageReader reader = store.reader()) {
             for (int slot : pack.marked.stream().toArray()) {
-                PageDigest digest = pack.digest(slot);
-                Optional<ByteBuffer> page = reader.readVerified(Location.of(pack, slot), digest);
+                Location location = store.locate(pack, slot).orElseThrow();
+                Optional<ByteBuffer> page = reader.readVerified(location);
                 if (page.isPresent()) {
-                    store.append(digest, page.get());
+                    store.append(location.digest(), page.get());
                 }
             }
         }

@@ -54,18 +54,18 @@ public final class PageReader implements AutoCloseable {
             if (location == null || location.length() != length) {
                 return false;
             }
-            if (readVerified(location, digest).isPresent()) {
+            if (readVerified(location).isPresent()) {
                 return true;
             }
         }
         return false;
     }
 
-    Optional<ByteBuffer> readVerified(Location location, PageDigest digest) throws IOException {
+    Optional<ByteBuffer> readVerified(Location location) throws IOException {
         if (read(location).isEmpty()) {
             return Optional.empty();
         }
-        if (!PageDigest.of(page).equals(digest)) {
+        if (!PageDigest.of(page).equals(location.digest())) {
             return lose(location, "the content does not match its digest");
         }
         store.markVerified(location);

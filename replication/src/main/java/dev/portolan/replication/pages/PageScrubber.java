@@ -5,6 +5,7 @@ import dev.portolan.replication.pages.PageIndex.Location;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Finds damaged pages before a new generation relies on them. Each run checks the pages that this
@@ -47,7 +48,10 @@ public final class PageScrubber {
                     due.andNot(pack.lost);
                 }
                 for (int slot = due.nextSetBit(0); slot >= 0; slot = due.nextSetBit(slot + 1)) {
-                    reader.readVerified(Location.of(pack, slot), pack.digest(slot));
+                    Optional<Location> location = store.locate(pack, slot);
+                    if (location.isPresent()) {
+                        reader.readVerified(location.get());
+                    }
                 }
                 first += pack.count();
             }

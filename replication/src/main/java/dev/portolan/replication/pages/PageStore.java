@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * The pages of one volume group, by digest, in a directory of packs. An added page is readable at
- * once, and durable after {@link #sync}. Holds no open file after that. Thread-safe.
+ * once, and durable after {@link #sync}. Thread-safe.
  */
 public final class PageStore {
     private static final Logger LOG = LoggerFactory.getLogger(PageStore.class);
@@ -35,51 +35,61 @@ public final class PageStore {
     private static final int MAX_PACKS_IN_FLIGHT = 4;
 
     private final Path directory;
-    private final PageBudget budget;
-    private final Namespace namespace;
+    private final NamespaceShares.Account heap;
+    private final NamespaceShares.Account disk;
 
     // All guarded by this.
     private final Set<Pack> packs = new LinkedHashSet<>();
-    private final PageIndex index = new PageIndex();
+    private PageIndex index;
     private final List<PackWriter> unsynced = new ArrayList<>();
     private final ByteBuffer writeBuffer = ByteBuffer.allocateDirect(WRITE_BUFFER_BYTES);
     private @Nullable PackWriter current;
     private long lastPackNumber;
     private long addedBytes;
     private long lossCount;
-    private long budgetedPages;
+
     private boolean closed;
 
-    private PageStore(Path directory, PageBudget budget, Namespace namespace) {
-        this.budget = budget;
-        this.namespace = namespace;
+    /** Creates the store of an existing directory. Call {@link #load} next. */
+    public PageStore(Path directory, StoreBudget budget, Namespace namespace) {
         this.directory = directory;
+        heap = budget.heap().open(namespace);
+        disk = budget.disk().open(namespace);
+        index = new PageIndex(directory);
     }
 
-    /** Opens an existing directory. Deletes unsealed packs, and those with a damaged table. */
-    public static PageStore open(Path directory, PageBudget budget, Namespace namespace)
-            throws IOException {
-        var store = new PageStore(directory, budget, namespace);
+    /**
+     * Indexes the packs. Deletes unsealed ones, and those with a damaged table. Safe to repeat
+     * after a failure.
+     */
+    public synchronized void load() throws IOException {
+        packs.clear();
+        index.close();
+        index = new PageIndex(directory);
         try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.sorted().toList()) {
-                store.recover(file);
+                recover(file);
             }
         }
-        store.rebuildIndex();
+        charge();
         // A process that was killed may have left renames that are not durable yet.
-        store.syncDirectory();
-        return store;
+        syncDirectory();
     }
 
     private void recover(Path file) throws IOException {
         String name = String.valueOf(file.getFileName());
-        if (name.endsWith(PackWriter.UNSEALED_SUFFIX)) {
+        if (name.endsWith(PackWriter.UNSEALED_SUFFIX)
+                || name.startsWith(ScratchArray.FILE_PREFIX)) {
             Files.delete(file);
         } else if (PACK_NAME.matcher(name).matches()) {
             lastPackNumber = Long.parseLong(name.substring(0, name.indexOf('.')));
-            Optional<Pack> pack = Pack.load(file);
-            if (pack.isPresent()) {
-                packs.add(pack.get());
+            Optional<PackTable> table = PackTable.read(file);
+            if (table.isPresent()) {
+                Pack pack = Pack.sealed(file);
+                packs.add(pack);
+                for (int slot = 0; slot < table.get().count(); slot++) {
+                    index.append(pack, table.get().digest(slot), table.get().length(slot));
+                }
             } else {
                 LOG.error("event=pack-damaged file={} reason=\"its table is unreadable\"", file);
                 Files.delete(file);
@@ -87,16 +97,9 @@ public final class PageStore {
         }
     }
 
-    private synchronized void rebuildIndex() {
-        index.rebuild(packs);
-        charge(packs.stream().mapToLong(Pack::count).sum());
-    }
-
-    private void charge(long pages) {
-        if (!closed) {
-            budget.add(namespace, pages - budgetedPages);
-            budgetedPages = pages;
-        }
+    private synchronized void charge() {
+        heap.set(closed ? 0 : packs.stream().mapToLong(Pack::heapBytes).sum());
+        disk.set(closed ? 0 : storedBytes());
     }
 
     /** Makes the pages durable and returns their budget. Do not use the store afterwards. */
@@ -105,20 +108,25 @@ public final class PageStore {
             sync();
         } finally {
             synchronized (this) {
-                charge(0);
                 closed = true;
+                charge();
+                index.close();
             }
         }
     }
 
-    public synchronized boolean contains(PageDigest digest) {
+    public synchronized boolean contains(PageDigest digest) throws IOException {
         return digest.isZeros() || index.find(digest) != null;
     }
 
     /** Stores a page unless it is present. Does not consume the buffer, or check the digest. */
     public synchronized void add(PageDigest digest, ByteBuffer page) throws IOException {
         if (!contains(digest)) {
-            budget.checkRoom(namespace);
+            if (current == null) {
+                // A pack is charged when it is sealed.
+                heap.take(0);
+                disk.take(0);
+            }
             append(digest, page);
             addedBytes += page.remaining();
         }
@@ -136,8 +144,8 @@ public final class PageStore {
             current = writer;
         }
         try {
-            index.put(writer.pack(), writer.append(digest, page));
-            charge(budgetedPages + 1);
+            writer.append(digest, page);
+            index.append(writer.pack(), digest, page.remaining());
         } catch (IOException e) {
             throw abandon(writer, e);
         }
@@ -175,6 +183,7 @@ public final class PageStore {
             }
             unsynced.add(writer);
             current = null;
+            charge();
         }
     }
 
@@ -191,8 +200,7 @@ public final class PageStore {
             current = null;
         }
         unsynced.remove(writer);
-        packs.remove(writer.pack());
-        rebuildIndex();
+        remove(List.of(writer.pack()));
         lossCount++;
         try {
             writer.abandon();
@@ -239,6 +247,11 @@ public final class PageStore {
         return location;
     }
 
+    /** Returns a page of a sealed pack, or empty if the pack has been deleted. */
+    synchronized Optional<Location> locate(Pack pack, int slot) throws IOException {
+        return packs.contains(pack) ? Optional.of(index.locate(pack, slot)) : Optional.empty();
+    }
+
     synchronized void markVerified(Location location) {
         location.pack().verified.set(location.slot());
     }
@@ -254,11 +267,14 @@ public final class PageStore {
         }
     }
 
-    synchronized void mark(PageDigest digest) {
+    /** Marks a page as in use, and returns false if it is absent. */
+    synchronized boolean mark(PageDigest digest) throws IOException {
         Location location = index.find(digest);
-        if (location != null) {
+        if (location != null && !location.pack().marked.get(location.slot())) {
             location.pack().marked.set(location.slot());
+            location.pack().markedBytes += location.length();
         }
+        return location != null;
     }
 
     /** Returns the packs that are complete, oldest first. */
@@ -274,12 +290,15 @@ public final class PageStore {
         if (obsolete.isEmpty()) {
             return;
         }
-        synchronized (this) {
-            obsolete.forEach(packs::remove);
-            rebuildIndex();
-        }
+        remove(obsolete);
         for (Pack pack : obsolete) {
             pack.delete();
         }
+    }
+
+    private synchronized void remove(Collection<Pack> obsolete) {
+        obsolete.forEach(packs::remove);
+        obsolete.forEach(index::remove);
+        charge();
     }
 }

@@ -146,7 +146,14 @@ record FencingProof(GroupState state, List<Entry> live) {
                         new Entry(
                                 entry.terms(),
                                 status.host().unguarded().isEmpty()
-                                        && (entry.guarded() || status.writable())))
+                                        && (entry.guarded() || status.writable()),
+                                entry.confirmed()
+                                        .or(() ->
+                                                entry.terms()
+                                                        .rpo()
+                                                        .filter(_ ->
+                                                                isConfirmed(state, entry.terms()))
+                                                        .map(_ -> state.context().now().wall()))))
                 .orElse(entry);
     }
 

@@ -5,6 +5,8 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.LeaseTerms;
+import dev.portolan.model.volume.LeaseTerms.EnforcedRpo;
+import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.Target;
 import dev.portolan.model.volume.VolumeGroupStatus;
@@ -31,8 +33,8 @@ final class LeaseTermsPlanner {
     }
 
     /**
-     * Returns the entries, with new terms appended if the witnesses or the policy's TTL have
-     * changed.
+     * Returns the entries, with new terms appended if the witnesses, the policy's TTL or the
+     * enforced RPO have changed.
      */
     static List<Entry> withDesiredTerms(
             GroupState state, List<Entry> entries, List<ClusterName> replicas) {
@@ -42,6 +44,8 @@ final class LeaseTermsPlanner {
                         state,
                         replicas,
                         current.map(entry -> entry.terms().witnesses()).orElse(List.of()));
+        Optional<EnforcedRpo> rpo =
+                enforcedRpo(state, witnesses, current.flatMap(entry -> entry.terms().rpo()));
         long seconds = state.context().leaseTtl().toSeconds();
         Optional<VolumeGroupStatus> status = state.primaryVolumeGroup().map(VolumeGroup::status);
         long reportedVersion = status.map(reported -> reported.lease().version()).orElse(0L);
@@ -49,6 +53,7 @@ final class LeaseTermsPlanner {
                 .filter(terms ->
                         terms.witnesses().equals(witnesses)
                                 && terms.seconds() == seconds
+                                && terms.rpo().equals(rpo)
                                 && terms.version() >= reportedVersion)
                 .isPresent()) {
             return entries;
@@ -81,9 +86,52 @@ final class LeaseTermsPlanner {
                                 version,
                                 state.grant().primary(),
                                 witnesses,
-                                seconds),
+                                seconds,
+                                rpo),
                         guarded));
         return next;
+    }
+
+    /**
+     * Enforces the RPO for the witnesses that meet it. One that falls far behind is dropped, unless
+     * none would remain. A new application is not paused for its first copy.
+     */
+    private static Optional<EnforcedRpo> enforcedRpo(
+            GroupState state, List<Target> witnesses, Optional<EnforcedRpo> previous) {
+        ReplicationPolicy.Spec policy = state.context().policy();
+        List<ClusterName> before = previous.map(EnforcedRpo::replicas).orElse(List.of());
+        List<ClusterName> current =
+                witnesses.stream()
+                        .map(Target::member)
+                        .filter(member ->
+                                state.volumeGroupOn(member)
+                                        .map(replica ->
+                                                state.hasUsableGeneration(member)
+                                                        && GroupState.lagAt(
+                                                                                replica,
+                                                                                state.context()
+                                                                                        .now()
+                                                                                        .wall())
+                                                                        .compareTo(
+                                                                                policy.rpoDuration()
+                                                                                        .multipliedBy(
+                                                                                                before
+                                                                                                                .contains(
+                                                                                                                        member)
+                                                                                                        ? 2
+                                                                                                        : 1))
+                                                                <= 0)
+                                        .orElse(before.contains(member)))
+                        .toList();
+        boolean awaitsFirstCopy =
+                previous.isEmpty()
+                        && current.isEmpty()
+                        && GrantCause.fromReason(state.grant().reason()) == GrantCause.FIRST;
+        return Optional.of(
+                        new EnforcedRpo(
+                                policy.rpoDuration().toSeconds(),
+                                current.isEmpty() ? before : current))
+                .filter(_ -> policy.enforceRpo() && !awaitsFirstCopy);
     }
 
     /**

@@ -72,6 +72,7 @@ public final class ProtectionStatusBuilder {
         conditions = StorageClassCondition.update(conditions, context, decisions);
         conditions = ConsistencyCondition.update(conditions, view, now);
         conditions = SnapshotCondition.update(conditions, view, now);
+        conditions = PauseCondition.update(conditions, context);
         conditions =
                 fencedCondition(view, decisions, primary.or(before::primary).isPresent(), now)
                         .mergeInto(conditions);

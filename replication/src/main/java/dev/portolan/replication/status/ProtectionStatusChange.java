@@ -90,6 +90,7 @@ public record ProtectionStatusChange(Status before, Status after) {
                             after.phase(),
                             after.reason()));
         }
+        PauseCondition.event(before, after).ifPresent(events::add);
         GenerationStatus.lossOfData(after)
                 .filter(loss -> !GenerationStatus.lossOfData(before).equals(Optional.of(loss)))
                 .ifPresent(loss ->

@@ -417,7 +417,7 @@ public final class SimulatedAgent {
                         .withTransfers(7070, List.of())
                         .withWitnessPort(7071)
                         .withHost(VolumeGroupHost.of("", "", false, "", ledger().writer()))
-                        .withLease(fence.leaseStatus())
+                        .withLease(fence.leaseStatus(""))
                         .withObstacle(obstacle())
                         .withRetained(
                                 new RestorePoint.Report(

@@ -13,13 +13,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.Retention;
-import dev.portolan.replication.pages.PageBudget;
+import dev.portolan.replication.pages.StoreBudget;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -149,8 +150,8 @@ class GenerationStoreTest {
     }
 
     @Test
-    void oneNamespaceCannotUseUpTheIndexOfAnother() throws IOException {
-        var budget = new PageBudget(200);
+    void oneNamespaceCannotFillTheDiskOfAnother() throws IOException {
+        var budget = StoreBudget.of(64 * MIB, used -> 5 * MIB / 2 - used);
         GenerationStore greedy =
                 GenerationStore.open(
                         GroupName.parse("bank/db/data"), directory.resolve("greedy"), budget);
@@ -159,7 +160,9 @@ class GenerationStoreTest {
             commitRandom(greedy, i, MIB);
         }
         assertThatThrownBy(() -> commitRandom(greedy, 3, MIB))
-                .hasMessageContaining("the snapshots of namespace bank have 2 MiB on this node");
+                .hasMessageContaining(
+                        "the snapshots of namespace bank use 2 MiB on this node, which is its share"
+                            + " of the disk");
         commitRandom(modest, 4, MIB / 4);
 
         greedy.retain(new Retention(1, 0, 0));
@@ -177,6 +180,59 @@ class GenerationStoreTest {
                         Map.of("data", fixture.volume),
                         WritePause.stoppedAt(Instant.EPOCH))) {
             staged.commit();
+        }
+    }
+
+    @Test
+    void aNamespaceWithTooManyFilesFailsOnlyItsOwnSnapshots() throws IOException {
+        var budget = StoreBudget.of(64 << 10, _ -> Long.MAX_VALUE / 8);
+        GenerationStore greedy =
+                GenerationStore.open(
+                        GroupName.parse("bank/db/data"), directory.resolve("greedy"), budget);
+        GenerationStore modest = GenerationStore.open(GROUP, directory.resolve("modest"), budget);
+        Path many = Files.createDirectory(fixture.volume.resolve("many"));
+        for (int i = 0; i < 300; i++) {
+            Files.createFile(many.resolve("x".repeat(200) + i));
+        }
+
+        assertThatThrownBy(() -> commitRandom(greedy, 1, 1))
+                .hasMessageContaining("its share of the volume agent's memory");
+
+        DurableFileOps.deleteRecursively(many);
+        commitRandom(modest, 1, 1);
+    }
+
+    @Test
+    void aFileOfSeveralSegmentsKeepsItsDataHolesAndSize() throws IOException {
+        Path file = fixture.volume.resolve("disk.img");
+        List<Long> offsets =
+                List.of(
+                        ManifestEntry.SEGMENT_BYTES - 100,
+                        5 * ManifestEntry.SEGMENT_BYTES,
+                        1L << 40);
+        try (var image = new RandomAccessFile(file.toFile(), "rw")) {
+            for (long offset : offsets) {
+                image.seek(offset);
+                image.write(randomBytes(20_000, offset));
+            }
+            image.setLength((1L << 40) + 3 * ManifestEntry.SEGMENT_BYTES + 7);
+        }
+        Files.writeString(fixture.volume.resolve("next"), "after the image");
+        fixture.snapshot();
+        GenerationManifest manifest = fixture.snapshot();
+
+        fixture.restoreFrom(fixture.store);
+
+        assertThat(Files.size(fixture.store.manifestFile(manifest))).isLessThan(2048);
+        assertThat(fixture.restored.resolve("disk.img")).hasSize(Files.size(file));
+        assertThat(fixture.restored.resolve("next")).hasContent("after the image");
+        try (var image = new RandomAccessFile(fixture.restored.resolve("disk.img").toFile(), "r")) {
+            for (long offset : offsets) {
+                byte[] content = new byte[20_000];
+                image.seek(offset);
+                image.readFully(content);
+                assertThat(content).isEqualTo(randomBytes(20_000, offset));
+            }
         }
     }
 }

@@ -112,8 +112,9 @@ class HostileVolumeIT {
     @Test
     void aTreeBeyondTheLimitsFailsItsSnapshotAndKeepsTheLastGeneration() throws IOException {
         GenerationManifest last = fixture.snapshot();
-        assertThatThrownBy(() -> GenerationLimits.checkSize(1, GenerationLimits.MAX_PAGES + 1L))
-                .hasMessageContaining("the volumes exceed");
+        assertThatThrownBy(
+                        () -> ManifestReader.checkFileSize(GenerationLimits.MAX_MANIFEST_BYTES + 1))
+                .hasMessageContaining("the manifest exceeds");
         shell(fixture.volume, "mkdir -p " + "d/".repeat(GenerationLimits.MAX_DEPTH + 1));
         assertThatThrownBy(fixture::snapshot).hasMessageContaining("more than 256 levels");
         assertThat(fixture.store.newest()).contains(last);

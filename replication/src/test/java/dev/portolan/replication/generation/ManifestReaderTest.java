@@ -10,6 +10,7 @@ import com.google.common.base.Splitter;
 
 import dev.portolan.model.volume.Generation;
 import dev.portolan.replication.linux.FileType;
+import dev.portolan.replication.pages.StoreBudget;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,7 +69,9 @@ class ManifestReaderTest {
         var header =
                 new ManifestReader.Header(
                         GROUP, new GenerationId(EPOCH, new Generation(1)), Instant.EPOCH, true);
-        try (var writer = new ManifestWriter(file)) {
+        try (var writer =
+                new ManifestWriter(
+                        file, StoreBudget.of(directory).heap().open(GROUP.namespace()))) {
             writer.writeHeader(header);
             for (ManifestEntry entry : entries) {
                 writer.write(entry);
@@ -102,5 +105,26 @@ class ManifestReaderTest {
 
         assertThatThrownBy(() -> new PageDigests(64 << 10, table.flip(), ByteBuffer.allocate(64)))
                 .hasMessageContaining("do not fit a file");
+    }
+
+    @Test
+    void aSegmentMustContinueItsFile() throws IOException {
+        EntryPath file = ROOT.child("out");
+
+        assertThat(summarize(folder(ROOT), segment(file, 0), segment(file, 2)).group())
+                .isEqualTo(GROUP);
+        assertThatThrownBy(() -> summarize(folder(ROOT), LINK, segment(file, 2)))
+                .hasMessageContaining("does not continue it");
+        assertThatThrownBy(() -> summarize(folder(ROOT), segment(file, 2)))
+                .hasMessageContaining("does not continue it");
+        assertThatThrownBy(() -> segment(file, 4)).hasMessageContaining("not a valid entry");
+    }
+
+    private static ManifestEntry segment(EntryPath file, long number) {
+        return ManifestEntry.ofSegment(
+                file.withSegment(number),
+                FileMetadata.none(FileType.REGULAR),
+                new PageDigests.Builder().build(3 * ManifestEntry.SEGMENT_BYTES),
+                false);
     }
 }

@@ -32,12 +32,12 @@ class FrameLimitsTest {
 
     @Test
     void anOversizedManifestIsRefused(@TempDir Path directory) {
-        byte[] literal = ByteBuffer.allocate(5).put((byte) 2).putInt(Integer.MAX_VALUE).array();
+        byte[] literal = ByteBuffer.allocate(9).put((byte) 2).putLong(Long.MAX_VALUE).array();
         try (FrameChannel channel = channel(literal, literal.length)) {
             assertThatThrownBy(() ->
                             ManifestDelta.receive(
                                     channel, directory.resolve("manifest"), Optional.empty()))
-                    .hasMessageContaining("exceeds 1024 MiB");
+                    .hasMessageContaining("exceeds 8 GiB");
         }
     }
 

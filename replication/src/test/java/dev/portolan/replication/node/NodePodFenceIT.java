@@ -2,6 +2,7 @@ package dev.portolan.replication.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.model.resource.Document;
@@ -26,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -41,8 +43,9 @@ class NodePodFenceIT {
             new GroupClaims(new GroupName(SHOP, "db", "data"), List.of("data"));
     private static final GroupClaims LOGS =
             new GroupClaims(new GroupName(SHOP, "db", "logs"), List.of("logs"));
-    private static final Supplier<Duration> LONG_LEASE = remaining(Duration.ofHours(1));
-    private static final Supplier<Duration> SHORT_LEASE = remaining(Duration.ofMillis(100));
+    private static final Supplier<PodFence.Allowance> LONG_LEASE = remaining(Duration.ofHours(1));
+    private static final Supplier<PodFence.Allowance> SHORT_LEASE =
+            remaining(Duration.ofMillis(100));
 
     /**
      * Several ticks of the watchdog, in which a process that must survive would have been killed.
@@ -87,7 +90,7 @@ class NodePodFenceIT {
     void aGateOpensOnlyWithTimeLeftOnTheLease() throws Exception {
         Process gate = node.startGate("db-0");
         fence.extend(DATA, LONG_LEASE);
-        fence.admit(DATA, () -> Duration.ZERO);
+        fence.admit(DATA, remaining(Duration.ZERO));
         assertThat(gate.waitFor(GRACE)).isFalse();
         assertThat(fence.inspect(DATA)).isEqualTo(new PodFence.Pods(true, true, true, false, ""));
 
@@ -154,6 +157,60 @@ class NodePodFenceIT {
     }
 
     @Test
+    void theWatchdogFreezesPodsAtTheRpoAndOnlyAnExtensionThawsThem() throws Exception {
+        node.groups.add(LOGS);
+        Process database = node.startApplication("db-0");
+        Path freeze = freezerOf("db-0");
+
+        fence.extend(DATA, writesFor(Duration.ofMillis(100)));
+        await().untilAsserted(() -> assertThat(freeze).hasContent("1"));
+
+        node.killWatchdog();
+        fence.freeze(DATA).close();
+        assertThat(freeze).as("after a snapshot").hasContent("1");
+        node.startAgent().extend(LOGS, LONG_LEASE);
+        assertThat(freeze).as("for another group").hasContent("1");
+        await().untilAsserted(() -> {
+            fence.extend(DATA, writesFor(Duration.ofHours(1)));
+            assertThat(freeze).hasContent("0");
+        });
+        assertThat(database.isAlive()).isTrue();
+    }
+
+    @Test
+    void aPodThatWaitsAtItsGateIsNotFrozen() throws Exception {
+        Process gate = node.startGate("db-0");
+        Path freeze = freezerOf("db-0");
+
+        fence.extend(DATA, writesFor(Duration.ZERO));
+
+        assertThat(gate.waitFor(GRACE)).isFalse();
+        assertThat(freeze).hasContent("0");
+    }
+
+    @Test
+    void anEndedLeaseKillsGatedPodsAtOnceAndFreezesOthersUntilItReturns() throws Exception {
+        Process database = node.startApplication("db-0");
+        fence.extend(DATA, LONG_LEASE);
+        fence.expire(DATA);
+        assertThat(database.waitFor()).isEqualTo(KILLED);
+
+        node.addPod("debug", /* gated= */ false, "data");
+        Process debug = node.startApplication("debug");
+        Path freeze = freezerOf("debug");
+        await().untilAsserted(() -> {
+            fence.expire(DATA);
+            assertThat(freeze).hasContent("1");
+        });
+
+        await().untilAsserted(() -> {
+            fence.extend(DATA, LONG_LEASE);
+            assertThat(freeze).hasContent("0");
+        });
+        assertThat(debug.isAlive()).isTrue();
+    }
+
+    @Test
     void aStopReturnsWhenAlsoPodsWithoutTheGateAreDead() throws Exception {
         node.addPod("debug", /* gated= */ false, "data");
         List<Process> writers =
@@ -209,8 +266,21 @@ class NodePodFenceIT {
                 .hasMessageContaining("not bound");
     }
 
-    private static Supplier<Duration> remaining(Duration time) {
-        return () -> time;
+    private static Supplier<PodFence.Allowance> remaining(Duration time) {
+        return () -> new PodFence.Allowance(time, Optional.empty());
+    }
+
+    private static Supplier<PodFence.Allowance> writesFor(Duration time) {
+        return () -> new PodFence.Allowance(Duration.ofHours(1), Optional.of(time));
+    }
+
+    /**
+     * Gives a pod's directory the files of cgroup v2's freezer, and returns the one that takes
+     * requests.
+     */
+    private Path freezerOf(String pod) throws IOException {
+        Files.writeString(node.cgroup(pod).resolve("cgroup.events"), "frozen 1\n");
+        return Files.writeString(node.cgroup(pod).resolve("cgroup.freeze"), "0");
     }
 
     private void bindDataTo(String volumeSpec) {

@@ -198,6 +198,7 @@ class ReplicationPlannerTest {
     private static ReplicationPolicy.Spec spec(int replicas, String spreadBy) {
         return new ReplicationPolicy.Spec(
                 "5m",
+                false,
                 replicas,
                 spreadBy,
                 null,

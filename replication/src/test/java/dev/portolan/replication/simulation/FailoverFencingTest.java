@@ -192,11 +192,11 @@ class FailoverFencingTest {
         VolumeGroupStatus writing = statusOfB.withFencing(FIRST, true, Optional.empty());
         specOfA = VolumeGroup.Spec.of(FencingFixture.GROUP, Role.Primary, List.of(), FIRST);
 
-        statusOfA = Optional.of(writing.withLease(new VolumeGroup.LeaseStatus(1, 8, 0)));
+        statusOfA = Optional.of(writing.withLease(new VolumeGroup.LeaseStatus(1, 8, 0, "")));
         reconcileAt(0, 100);
         assertThat(lease.entries()).as("while the primary still uses them").contains(old);
 
-        statusOfA = Optional.of(writing.withLease(new VolumeGroup.LeaseStatus(2, 2, 0)));
+        statusOfA = Optional.of(writing.withLease(new VolumeGroup.LeaseStatus(2, 2, 0, "")));
         reconcileAt(101, 109);
         assertThat(lease.entries())
                 .as("until their own duration and the drift have passed")

@@ -71,6 +71,7 @@ final class FencingFixture {
                 "tight",
                 new ReplicationPolicy.Spec(
                         "3s",
+                        false,
                         replicas,
                         "cluster",
                         new ReplicationPolicy.Fencing(leaseSeconds + "s"),

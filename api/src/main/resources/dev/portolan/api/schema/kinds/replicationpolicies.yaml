@@ -31,6 +31,7 @@ spec:
               description: The replication settings.
               properties:
                 rpo: {$ref: dev.portolan.Duration, default: 5m, description: "The recovery point objective: the maximum age of the latest copy, such as 5m."}
+                enforceRpo: {type: boolean, description: "Whether writers are paused before the latest copy is older than the RPO, which must be at least 3s. A failover then loses no more than the RPO, but the application stops while it has no replica."}
                 replicas: {type: integer, format: int32, minimum: 1, default: 1, description: The number of copies in addition to the primary.}
                 spreadBy: {type: string, enum: [cluster, region, provider], default: region, description: The failure domain that the primary and the copies must not share.}
                 fencing:

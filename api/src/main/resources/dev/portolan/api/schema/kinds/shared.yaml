@@ -564,5 +564,6 @@ dev.portolan.Recovery:
     lostAfter: {type: string, format: date-time, description: The time of that snapshot. No write acknowledged before it is lost.}
     lostUntil: {type: string, format: date-time, description: The latest time at which the old primary can have written.}
     maxLossSeconds: {type: integer, format: int64, minimum: 0, description: "The time from lostAfter to lostUntil, rounded up."}
+    enforcedRpoSeconds: {type: integer, format: int64, minimum: 0, description: "The RPO that the old primary enforced for the new one, until lostUntil reflects it."}
     startTime: {type: string, format: date-time, description: The time at which the old primary was found not ready or was asked to stop.}
     durationSeconds: {type: integer, format: int64, minimum: 0, description: "The time from the start until the new primary was writable, rounded up."}

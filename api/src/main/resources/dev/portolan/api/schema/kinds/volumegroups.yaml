@@ -112,6 +112,13 @@ spec:
                     version: {type: integer, format: int64, minimum: 0, description: A number that increases with each change of the terms.}
                     primary: {$ref: dev.portolan.ClusterName, description: The member that holds the lease.}
                     seconds: {type: integer, format: int64, minimum: 1, description: The time for which the primary may write after it asked for the votes.}
+                    rpo:
+                      type: object
+                      description: "Present if the policy enforces its RPO. Writes pause before the newest snapshot that any of these replicas has confirmed is this old."
+                      required: [seconds]
+                      properties:
+                        seconds: {type: integer, format: int64, minimum: 1, description: The RPO.}
+                        replicas: {type: array, x-kubernetes-list-type: set, items: {$ref: dev.portolan.ClusterName}, description: "The replicas. If there are none, writes stay paused."}
                     witnesses:
                       type: array
                       description: The agents of the replica members that vote.
@@ -201,6 +208,7 @@ spec:
                     version: {type: integer, format: int64, minimum: 0, description: The version of the terms in use. The agent never uses a lower one again.}
                     seconds: {type: integer, format: int64, minimum: 0, description: The duration of a lease under those terms.}
                     request: {type: integer, format: int64, minimum: 0, description: A random number that asks for the control cluster's vote.}
+                    paused: {type: string, description: The reason why the enforced RPO pauses the writers; otherwise empty.}
                 divergences:
                   type: array
                   description: The unreplicated writes that this member kept when it lost the primary role.

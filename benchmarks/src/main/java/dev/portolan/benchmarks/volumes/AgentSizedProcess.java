@@ -1,15 +1,18 @@
 package dev.portolan.benchmarks.volumes;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
  * Replicates a volume three times in a JVM of its own, so that its memory can be measured. Prints
- * the seconds of the last round, and the peak resident KiB of sender and receiver together.
+ * the seconds of the last round, the peak resident KiB of sender and receiver together, and the
+ * bytes that they keep in the heap.
  */
-public final class SmallFilesProcess {
-    private SmallFilesProcess() {}
+public final class AgentSizedProcess {
+    private AgentSizedProcess() {}
 
     /** Takes the volume, and a directory for the stores. */
     public static void main(String[] arguments) throws IOException {
@@ -22,7 +25,14 @@ public final class SmallFilesProcess {
                             .filter(line -> line.startsWith("VmHWM"))
                             .findFirst()
                             .orElseThrow();
-            System.out.println("result " + seconds + " " + peak.replaceAll("\\D", ""));
+            System.gc();
+            long liveBytes =
+                    ManagementFactory.getMemoryPoolMXBeans().stream()
+                            .filter(pool -> pool.getType() == MemoryType.HEAP)
+                            .mapToLong(pool -> pool.getCollectionUsage().getUsed())
+                            .sum();
+            System.out.println(
+                    "result " + seconds + " " + peak.replaceAll("\\D", "") + " " + liveBytes);
         }
     }
 }
