@@ -1,4 +1,5 @@
-# Places the storefront close to the customers.
+# Places the storefront close to the customers. Their latency counts as much as that to the services which it calls, and those services
+# follow it in an outage. The large share of eu-central-1 outweighs them, so that the storefront returns there afterwards.
 apiVersion: portolan.dev/v1alpha1
 kind: PlacementPolicy
 metadata:
@@ -24,13 +25,13 @@ spec:
   latency:
     clients:
       - region: eu-central-1
-        share: 50
+        share: 90
       - region: europe-west2
-        share: 20
+        share: 4
       - region: eastus
-        share: 20
+        share: 4
       - region: asia-northeast1
-        share: 10
+        share: 2
   scoreWeights:
     latency: 3
     capacity: 0.1

@@ -1,5 +1,8 @@
 package dev.portolan.deploy;
 
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
+import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -9,14 +12,21 @@ import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.SchemaValidator;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.fixture.FleetFixture;
+import dev.portolan.model.fixture.MemberClusterFixture;
+import dev.portolan.model.fixture.WorkloadFixture;
+import dev.portolan.model.placement.Plan;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.scheduler.Scheduler;
 import dev.portolan.simulator.SimulatedFleetSpec;
 import dev.portolan.simulator.cluster.SimulatedMemberSpec;
+import dev.portolan.simulator.network.RoundTripTable;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.io.IOException;
@@ -24,6 +34,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Checks the manifests in {@code deploy/demo} against the API schemas, the simulated fleet and each
@@ -87,6 +98,74 @@ class DemoManifestsTest {
         assertThat(ofKind("ReplicationPolicy"))
                 .extracting(Document::name)
                 .contains(application.spec().policyRef());
+    }
+
+    /**
+     * Starts from the placements during an outage of aws-frankfurt, whose catalog and
+     * recommendation may have gone to any member.
+     *
+     * @param excessMillis the error of the round trips that the returning member has measured
+     */
+    @ParameterizedTest
+    @CsvSource({
+        "gcp-london, 0",
+        "azure-virginia, 0",
+        "gcp-tokyo, 0",
+        "gcp-london, 40",
+        "azure-virginia, 40",
+        "gcp-tokyo, 40"
+    })
+    void theFrontendReturnsToFrankfurtAfterAnOutage(String substitute, double excessMillis)
+            throws IOException {
+        FleetFixture fleet = simulatedFleet("aws-frankfurt", excessMillis);
+        WorkloadFixture frontend =
+                aDeployment("frontend")
+                        .withReplicas(6)
+                        .placedOn("gcp-london", 2)
+                        .placedOn("azure-virginia", 2)
+                        .placedOn("aws-oregon", 2);
+        Map.of(
+                        "catalog", List.of("aws-oregon", substitute),
+                        "recommendation", List.of("aws-oregon", substitute),
+                        "cart", List.of("azure-virginia", "gcp-london"),
+                        "currency", List.of("aws-oregon", "gcp-tokyo"),
+                        "ads", List.of("gcp-london", "gcp-tokyo"),
+                        "checkout", List.of("gcp-london"))
+                .forEach((service, members) -> {
+                    frontend.calling(service);
+                    members.forEach(member -> fleet.withService("shop", service, member, 2));
+                });
+        PlacementPolicy edge = PlacementPolicy.read(ofKind(PlacementPolicy.KIND).getFirst());
+
+        Plan plan =
+                Scheduler.standard()
+                        .decide(
+                                fleet.build(),
+                                frontend.requestWith(edge),
+                                MemberClusterFixture.TRANSITION_TIME.plusSeconds(3600));
+
+        assertThat(plan.clusters())
+                .extracting(share -> share.cluster().value())
+                .hasSize(3)
+                .contains("aws-frankfurt");
+    }
+
+    private static FleetFixture simulatedFleet(String slowMember, double excessMillis) {
+        RoundTripTable roundTrips = RoundTripTable.ofCloudRegions();
+        List<SimulatedMemberSpec> members = SimulatedFleetSpec.demo().members();
+        List<MemberClusterFixture> clusters = new ArrayList<>();
+        for (SimulatedMemberSpec from : members) {
+            String name = from.name().value();
+            var cluster =
+                    aCluster(name).inRegion(from.location().provider(), from.location().region());
+            for (SimulatedMemberSpec to : members) {
+                double millis = roundTrips.millis(from.location(), to.location());
+                cluster.withLatency(
+                        millis + (name.equals(slowMember) ? excessMillis : 0), to.name().value());
+            }
+            clusters.add(cluster);
+        }
+        return FleetFixture.aFleet(clusters);
     }
 
     private static SimulatedMemberSpec planOf(

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /**
  * Tests the tarball that {@code -Dportolan.tarball} names, as {@code scripts/release} built it. The
@@ -62,6 +63,19 @@ class TarballIT {
         assertThat(home.resolve("share/bash-completion/completions/portolan"))
                 .content()
                 .isEqualTo(user.run("portolan completion"));
+    }
+
+    @Test
+    void holdsThePagesThatItsPagesLinkTo() throws Exception {
+        for (String page : List.of("README.md", "CONTRIBUTING.md", "docs/README.md")) {
+            Path file = home.resolve(page);
+            assertThat(
+                            Pattern.compile("]\\(([^):#]+)[#)]")
+                                    .matcher(Files.readString(file))
+                                    .results())
+                    .isNotEmpty()
+                    .allSatisfy(link -> assertThat(file.resolveSibling(link.group(1))).exists());
+        }
     }
 
     @Test

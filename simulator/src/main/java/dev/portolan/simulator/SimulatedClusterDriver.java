@@ -1,10 +1,12 @@
 package dev.portolan.simulator;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceStore;
-import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoreException;
+import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.resource.WatchListener;
 import dev.portolan.simulator.cluster.ControllerLoop;
@@ -20,8 +22,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -33,6 +36,10 @@ final class SimulatedClusterDriver implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SimulatedClusterDriver.class);
 
+    /** The types that the agents update several times a second. */
+    private static final Set<ResourceType> AGENT_TYPES =
+            Set.of(ResourceType.LEASES, ResourceType.CONFIG_MAPS, ResourceType.VOLUME_GROUPS);
+
     private final ClusterName member;
     private final ResourceStore store;
     private final ControllerLoop controllers;
@@ -40,7 +47,8 @@ final class SimulatedClusterDriver implements AutoCloseable {
     private final PauseLock pauseLock;
     private final InstantSource clock;
     private final List<Runnable> tickListeners = new CopyOnWriteArrayList<>();
-    private Revision syncedRevision = Revision.ZERO; // driver thread only
+    private final AtomicBoolean changed = new AtomicBoolean(true);
+    private Instant controllersDue = Instant.MAX; // driver thread only
     private Instant nextTick = Instant.EPOCH; // driver thread only
     private Duration sleepTime = Duration.ZERO; // driver thread only
     private volatile ResourceStore.@Nullable Subscription watch;
@@ -98,13 +106,12 @@ final class SimulatedClusterDriver implements AutoCloseable {
         Instant now = clock.instant();
         Instant next = now.plusMillis(TICK_MILLIS);
         try {
-            Optional<Instant> due = controllers.step(now);
-            if (due.isPresent() && due.get().isBefore(next)) {
-                next = due.get();
-            }
-            if (!syncedRevision.equals(store.revision())) {
-                syncedRevision = store.revision();
+            if (changed.getAndSet(false) || !now.isBefore(controllersDue)) {
+                controllersDue = controllers.step(now).orElse(Instant.MAX);
                 journals.syncPods(JournalingPod.listFrom(store));
+            }
+            if (controllersDue.isBefore(next)) {
+                next = controllersDue;
             }
             if (!now.isBefore(nextTick)) {
                 nextTick = now.plusMillis(TICK_MILLIS);
@@ -113,6 +120,7 @@ final class SimulatedClusterDriver implements AutoCloseable {
         } catch (RuntimeException e) {
             // An invalid object must not stop the driver. The next change or tick retries.
             LOG.error("event=member-step-failed member={}", member, e);
+            changed.set(true);
         }
         sleepTime = Duration.between(now, next);
     }
@@ -126,7 +134,10 @@ final class SimulatedClusterDriver implements AutoCloseable {
                         new WatchListener() {
                             @Override
                             public void onEvents(List<WatchEvent> events) {
-                                wake();
+                                if (!events.stream()
+                                        .allMatch(SimulatedClusterDriver::isAgentUpdate)) {
+                                    wake();
+                                }
                             }
 
                             @Override
@@ -134,12 +145,30 @@ final class SimulatedClusterDriver implements AutoCloseable {
                                 // Missed events are harmless, because every step lists all objects.
                                 if (reason.reason() == StoreException.Reason.EXPIRED) {
                                     startWatch();
+                                    wake();
                                 }
                             }
                         });
     }
 
+    /** Returns true for an update that changes no field that a controller reads. */
+    private static boolean isAgentUpdate(WatchEvent event) {
+        Document object = event.object().content();
+        return event.type() == WatchEvent.Type.MODIFIED
+                && AGENT_TYPES.contains(event.object().key().type())
+                && !object.has("metadata", "deletionTimestamp")
+                && event.previous()
+                        .map(StoredObject::content)
+                        .filter(before ->
+                                before.at("metadata", "ownerReferences")
+                                        .equals(object.at("metadata", "ownerReferences")))
+                        .filter(before ->
+                                before.at("spec", "claims").equals(object.at("spec", "claims")))
+                        .isPresent();
+    }
+
     private void wake() {
+        changed.set(true);
         LockSupport.unpark(thread);
     }
 }

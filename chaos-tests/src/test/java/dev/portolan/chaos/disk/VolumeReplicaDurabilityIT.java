@@ -89,6 +89,7 @@ class VolumeReplicaDurabilityIT {
     }
 
     @Test
+    @Tag("long")
     void acknowledgedGenerationsSurvivePowerCutsAtRandomMoments() throws Exception {
         for (int round = 0; round < 8; round++) {
             replicate();

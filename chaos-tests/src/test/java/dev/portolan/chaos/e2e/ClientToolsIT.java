@@ -10,10 +10,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -87,9 +86,18 @@ class ClientToolsIT {
         control.run("delete", CRD, "--ignore-not-found");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"helm", "helm-3"})
-    void helmManagesAChartWithCrdsAndHooks(String helm) {
+    @Test
+    void helmManagesAChartWithCrdsAndHooks() {
+        manageChartWith("helm");
+    }
+
+    @Test
+    @Tag("long")
+    void helm3ManagesAChartWithCrdsAndHooks() {
+        manageChartWith("helm-3");
+    }
+
+    private void manageChartWith(String helm) {
         run(helm, "install", "hi", CHART, "--wait", "--timeout=2m").success();
 
         assertThat(control.field("deployment/hi", "{.status.readyReplicas}")).isEqualTo("2");

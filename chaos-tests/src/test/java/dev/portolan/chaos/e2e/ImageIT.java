@@ -4,6 +4,7 @@ import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
  * Security Standard.
  */
 @EndToEnd
+@Tag("long")
 class ImageIT {
 
     private static final String MANIFESTS =

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -87,6 +88,7 @@ class StagedRolloutIT {
     }
 
     @Test
+    @Tag("long")
     void changedConfigMapReachesTheOtherMembersOnlyAfterAnApproval() {
         control.run("patch", "configmap/web", "-p", "{\"data\": {\"GREETING\": \"hi\"}}");
 

@@ -153,6 +153,7 @@ class VolumeFailoverIT {
 
     @Order(3)
     @Test
+    @Tag("long")
     void aPlannedMoveAndAFailbackLoseNothing() {
         String home = postgres.primary();
         String away = home.equals("gamma") ? "alpha" : "gamma";
@@ -173,6 +174,7 @@ class VolumeFailoverIT {
 
     @Order(3)
     @Test
+    @Tag("long")
     void aDeletedClaimIsFilledAgainFromTheNewestSnapshot() {
         OperatorMistake.DELETE_CLAIM_AND_POD.make(federation, postgres);
     }

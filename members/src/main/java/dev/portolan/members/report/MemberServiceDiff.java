@@ -44,25 +44,7 @@ final class MemberServiceDiff {
             Set<ResourceKey> drained,
             ServiceReportBudget budget,
             Instant now) {
-        Map<ResourceKey, MemberService> reportedByKey = new TreeMap<>();
-        views.values().stream()
-                .filter(view -> view.observed() && members.contains(view.member()))
-                .forEach(view ->
-                        view.services()
-                                .values()
-                                .forEach(service ->
-                                        reportedByKey.put(
-                                                MemberService.key(
-                                                        service.namespace(),
-                                                        service.spec().service(),
-                                                        service.spec().cluster()),
-                                                service)));
-        drained.forEach(key ->
-                reportedByKey.computeIfPresent(
-                        key,
-                        (_, service) ->
-                                new MemberService(
-                                        service.namespace(), service.spec().asDrained())));
+        Map<ResourceKey, MemberService> reportedByKey = reported(views, members, drained);
         List<Write> writes = new ArrayList<>();
         Map<ResourceKey, StoredService> storedByKey = new HashMap<>();
         for (StoredObject object : stored) {
@@ -115,6 +97,32 @@ final class MemberServiceDiff {
             }
         });
         return writes;
+    }
+
+    private static Map<ResourceKey, MemberService> reported(
+            Map<ClusterName, MemberView> views,
+            Set<ClusterName> members,
+            Set<ResourceKey> drained) {
+        Map<ResourceKey, MemberService> reportedByKey = new TreeMap<>();
+        views.values().stream()
+                .filter(view -> view.observed() && members.contains(view.member()))
+                .forEach(view ->
+                        view.services()
+                                .values()
+                                .forEach(service ->
+                                        reportedByKey.put(
+                                                MemberService.key(
+                                                        service.namespace(),
+                                                        service.spec().service(),
+                                                        service.spec().cluster()),
+                                                service)));
+        drained.forEach(key ->
+                reportedByKey.computeIfPresent(
+                        key,
+                        (_, service) ->
+                                new MemberService(
+                                        service.namespace(), service.spec().asDrained())));
+        return reportedByKey;
     }
 
     private record StoredService(StoredObject object, MemberService service) {}

@@ -15,8 +15,10 @@ import dev.portolan.api.kube.table.ResponseFormat;
 import dev.portolan.api.kubefed.KubeFedNames;
 import dev.portolan.api.kubefed.sync.KubeFedAdmission;
 import dev.portolan.api.schema.KindRegistry;
+import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
@@ -60,21 +62,11 @@ public final class VerbDispatcher {
         this.rbacAuthorizer = RbacAuthorizer.backedBy(store);
         OptimisticStore access = new OptimisticStore(store);
         this.namespaceDeleter = new NamespaceDeleter(store, access, clock);
-        AdmissionCheck.ObjectLister objectLister =
-                (type, namespace) ->
-                        store.list(type, namespace, ReadConsistency.LOCAL).items().stream()
-                                .map(StoredObject::content)
-                                .toList();
+        AdmissionCheck.ObjectLister objectLister = listerOf(store);
         var authorizer = new WriteAuthorizer(rbacAuthorizer, objectLister);
         this.kubeFed =
                 new KubeFedAdmission(
-                        store,
-                        dynamicAdmission.kinds(),
-                        rbacAuthorizer,
-                        (kind, key, request) ->
-                                handle(
-                                        new ResourceRequest(
-                                                kind, key.namespace(), key.name(), "", request)));
+                        store, dynamicAdmission.kinds(), rbacAuthorizer, this::handleTranslated);
         AdmissionPipeline pipeline =
                 new AdmissionPipeline(
                         admissionChecks,
@@ -181,6 +173,17 @@ public final class VerbDispatcher {
      */
     public boolean deleteAll(ResourceType type, BooleanSupplier stillWanted) {
         return namespaceDeleter.deleteAll(type, stillWanted);
+    }
+
+    private static AdmissionCheck.ObjectLister listerOf(ResourceStore store) {
+        return (type, namespace) ->
+                store.list(type, namespace, ReadConsistency.LOCAL).items().stream()
+                        .map(StoredObject::content)
+                        .toList();
+    }
+
+    private ApiResponse handleTranslated(ServedKind kind, ResourceKey key, ApiRequest request) {
+        return handle(new ResourceRequest(kind, key.namespace(), key.name(), "", request));
     }
 
     private ApiResponse handleCollection(ResourceRequest resourceRequest) {
