@@ -203,6 +203,9 @@ spec:
                     format: "int64"
                     minimum: 0
                     description: "The snapshot's number."
+              trial:
+                type: "string"
+                description: "A token that asks for a trial restore before a planned move or a Restore."
               mover:
                 type: "object"
                 description: "The settings for storing and sending generations, from the ReplicationPolicy."
@@ -466,10 +469,21 @@ spec:
                     - "VolumeReplaced"
                     - "SnapshotFailed"
                     - "RestoreFailed"
+                    - "TrialFailed"
                     description: "The kind of problem. With VolumeEmpty and VolumeReplaced, a claim is bound to another volume than the one that was written."
                   message:
                     type: "string"
                     description: "The claim or the step that failed."
+              trial:
+                type: "object"
+                description: "The result of the latest trial restore."
+                properties:
+                  token:
+                    type: "string"
+                    description: "The spec.trial that it answers."
+                  failure:
+                    type: "string"
+                    description: "The reason why a restore would fail. Empty if the trial passed or was inconclusive."
               generationEpoch:
                 type: "integer"
                 format: "int64"

@@ -6,9 +6,9 @@
 //   fence watchdog DIR    starts the node's watchdog unless it runs; --here keeps it in the caller's mount namespace and cgroups
 //
 // The watchdog reads DIR/*.lease. The first line of such a file has a deadline and the start of a pause, in milliseconds of
-// CLOCK_BOOTTIME, which also counts a suspend. Each further line is "kill " or "pause " and the cgroup directory of a pod.
-// During the pause, the watchdog keeps the "pause" cgroups frozen. At the deadline it renames the file to *.expired, kills
-// every process in the "kill" cgroups, and deletes the file once they are empty.
+// CLOCK_BOOTTIME, which also counts a suspend. Each further line is the cgroup directory of a pod, with or without the prefix "pause ".
+// During the pause, the watchdog keeps those with the prefix frozen. At the deadline it renames the file to *.expired, kills
+// every process in the others, and deletes the file once they are empty.
 //
 // This is a static C program because it has to outlive the agent's container, and must not wait for a disk or a collector.
 #define _GNU_SOURCE
@@ -100,7 +100,7 @@ static int for_each_cgroup(FILE *file, const char *kind, int (*action)(const cha
     int sum = 0;
     for (char line[PATH_MAX]; fgets(line, sizeof line, file) != NULL;) {
         line[strcspn(line, "\n")] = '\0';
-        if (strncmp(line, kind, strlen(kind)) == 0) sum += action(line + strlen(kind));
+        if (strncmp(line, kind, strlen(kind)) == 0 && line[strlen(kind)] == '/') sum += action(line + strlen(kind));
     }
     return sum;
 }
@@ -129,7 +129,7 @@ static void expire_if_due(const char *lease) {
 static void kill_pods(const char *expired) {
     FILE *file = fopen(expired, "re");
     if (file == NULL) return;
-    int found = for_each_cgroup(file, "kill ", kill_cgroup);
+    int found = for_each_cgroup(file, "", kill_cgroup);
     fclose(file);
     if (found == 0) unlink(expired);
 }

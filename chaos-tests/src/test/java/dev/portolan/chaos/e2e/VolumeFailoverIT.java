@@ -222,7 +222,7 @@ class VolumeFailoverIT {
         } finally {
             patchPolicy(
                     "{\"enforceRpo\": false, \"rpo\": \"10s\", \"fencing\": {\"leaseTtl\":"
-                        + " \"8s\"}}");
+                            + " \"8s\"}}");
         }
     }
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -196,18 +197,7 @@ class VolumeMistakesIT {
             eventually(() -> assertThat(status("phase")).isEqualTo("Degraded"));
             String pod = gamma().field("pods", "{.items[0].metadata.uid}");
 
-            assertThat(
-                            federation
-                                    .portolan(
-                                            "dr",
-                                            "relocate",
-                                            "files",
-                                            "-n",
-                                            namespace.name(),
-                                            "--to",
-                                            "alpha",
-                                            "--yes")
-                                    .out())
+            assertThat(attemptMove("relocate", "--to", "alpha"))
                     .contains("on alpha, claim files is being deleted");
 
             assertThat(gamma().field("pods", "{.items[0].metadata.uid}")).isEqualTo(pod);
@@ -221,7 +211,7 @@ class VolumeMistakesIT {
     }
 
     @Test
-    void aMoveWhoseTargetCannotRestoreReturnsWithoutLoss() {
+    void aMoveWhoseTargetCannotRestoreIsRefusedUntilItsOldClaimIsDeleted() {
         dr("relocate", "files", "--to", "alpha", "--yes");
         // A restore cannot empty a volume that is nested this deeply, and gamma's stale claim
         // stays.
@@ -238,19 +228,56 @@ class VolumeMistakesIT {
                                 .formatted("d/".repeat(300)));
         eventually(() ->
                 assertThat(gamma().field("pod/nest", "{.status.phase}")).isEqualTo("Succeeded"));
-        eventually(() -> assertThat(status("phase")).isEqualTo("Protected"));
-        namespace.member("alpha").exec("deployment/files", "echo later >/data/file");
+        gamma().run("delete", "pod/nest");
+        LabKubectl alpha = namespace.member("alpha");
+        String pod = alpha.field("pods", "{.items[0].metadata.uid}");
 
-        assertThat(
-                        federation
-                                .portolan(
-                                        "dr", "failback", "files", "-n", namespace.name(), "--yes")
-                                .out())
-                .contains("was reversed, because gamma cannot start", "nothing is lost");
+        assertThat(attemptMove("failback"))
+                .contains("on gamma, a trial restore failed: cannot empty the volume");
 
+        assertThat(alpha.field("pods", "{.items[0].metadata.uid}")).isEqualTo(pod);
+        eventually(() -> assertThat(status("phase")).isEqualTo("Degraded"));
+        gamma().run("delete", "pvc/files", "--timeout=120s");
+        eventually(() -> assertThat(status("phase")).as(status("reason")).isEqualTo("Protected"));
+        dr("failback", "files", "--yes");
+        awaitContent("precious");
         eventually(() ->
-                assertThat(namespace.member("alpha").exec("deployment/files", "cat /data/file"))
-                        .isEqualTo("later"));
+                assertThat(
+                                namespace.inMembers(
+                                        "get",
+                                        "pods,pvc",
+                                        "-l",
+                                        "portolan.dev/trial-of",
+                                        "-o",
+                                        "name"))
+                        .isEmpty());
+    }
+
+    /** Takes three minutes, for which the target waits for a pod. */
+    @Test
+    void aMoveWhoseTargetStartsNoPodReturnsWithoutLoss() {
+        LabKubectl alpha = namespace.member("alpha");
+        // The trial passes, because its pod has a deadline, which this quota does not count.
+        alpha.apply(
+                """
+                apiVersion: v1
+                kind: ResourceQuota
+                metadata: {name: no-pods}
+                spec: {hard: {pods: "0"}, scopes: [NotTerminating]}
+                """);
+        inPod("echo later >/data/file");
+
+        assertThat(attemptMove("relocate", "--to", "alpha"))
+                .contains("was reversed, because alpha cannot start", "nothing is lost");
+
+        awaitContent("later");
+    }
+
+    private String attemptMove(String verb, String... options) {
+        List<String> arguments =
+                new ArrayList<>(List.of("dr", verb, "files", "-n", namespace.name(), "--yes"));
+        arguments.addAll(List.of(options));
+        return federation.portolan(arguments.toArray(String[]::new)).out();
     }
 
     private void protect(String name) {

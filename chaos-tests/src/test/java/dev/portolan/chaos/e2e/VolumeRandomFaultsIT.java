@@ -22,7 +22,7 @@ import java.util.Random;
 class VolumeRandomFaultsIT {
     private static final String HEADER =
             "seed\tmistake\tfault\tdelay_ms\tfrom\tto\tdowntime_ms\tlost_commits\tlost_ms"
-                + "\treported_loss_s\tcommit";
+                    + "\treported_loss_s\tcommit";
     private static final List<MemberFault> FAULTS = List.of(MemberFault.values());
     private static final List<OperatorMistake> MISTAKES = List.of(OperatorMistake.values());
     private static final int MAX_DELAY_MILLIS = 6_000;

@@ -19,6 +19,7 @@ import dev.portolan.replication.agent.PauseBarrier;
 import dev.portolan.replication.agent.VolumeAgent;
 import dev.portolan.replication.agent.VolumeAgentOptions;
 import dev.portolan.replication.csi.CsiSnapshots;
+import dev.portolan.replication.csi.TrialClaims;
 import dev.portolan.replication.mover.PeerTls;
 import dev.portolan.replication.node.HolderPod;
 import dev.portolan.replication.node.LocalPods;
@@ -146,9 +147,14 @@ public final class VolumeAgentCommand implements Callable<Integer> {
                 lifecycle.add("api", new KubernetesVolumeApi(connection, Optional.of(node)));
         var pods = new LocalPods(api, files);
         var mounts = new NodeClaimMounts(api, files, pods);
-        var snapshots =
-                new CsiSnapshots(
-                        new KubernetesSnapshotApi(api), mounts, new HolderPod(node, image));
+        var objects = new KubernetesSnapshotApi(api);
+        var holder = new HolderPod(node, image);
+        var snapshots = new CsiSnapshots(objects, mounts, holder);
+        var trialClaims =
+                new TrialClaims(
+                        objects,
+                        new NodeClaimMounts(api, files, LocalPods.ofTrials(api, files)),
+                        holder);
         var ports =
                 new AgentPorts(
                         api,
@@ -157,7 +163,8 @@ public final class VolumeAgentCommand implements Callable<Integer> {
                                 node,
                                 nodeAddress,
                                 new NodePodFence(api, pods, watchdog, node, image),
-                                Optional.of(snapshots)),
+                                Optional.of(snapshots),
+                                Optional.of(trialClaims)),
                         new NodeNetwork(transferPort, witnessPort),
                         new AgentClock(System::nanoTime, InstantSource.system()),
                         PauseBarrier.NEVER_PAUSED);

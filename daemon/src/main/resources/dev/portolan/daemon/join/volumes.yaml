@@ -29,9 +29,12 @@ rules:
   - {apiGroups: [snapshot.storage.k8s.io], resources: [volumesnapshots], verbs: [get, list, create, delete]}
   - {apiGroups: [groupsnapshot.storage.k8s.io], resources: [volumegroupsnapshotclasses], verbs: [list]}
   - {apiGroups: [groupsnapshot.storage.k8s.io], resources: [volumegroupsnapshots], verbs: [get, list, create, delete]}
+  # A trial restore uses such objects too, unless its claim could take a static volume.
+  - {apiGroups: [""], resources: [persistentvolumes], verbs: [list]}
+  - {apiGroups: [storage.k8s.io], resources: [storageclasses], verbs: [list]}
   # The csi-addons engine. It may not delete a VolumeReplication, which would destroy the mirror.
   - {apiGroups: [""], resources: [persistentvolumes], verbs: [create, update]}
-  - {apiGroups: [storage.k8s.io], resources: [storageclasses, volumeattachments], verbs: [list]}
+  - {apiGroups: [storage.k8s.io], resources: [volumeattachments], verbs: [list]}
   - {apiGroups: [replication.storage.openshift.io], resources: [volumereplications], verbs: [get, create, update]}
   - {apiGroups: [replication.storage.openshift.io], resources: [volumereplicationclasses], verbs: [get]}
   - {apiGroups: [csiaddons.openshift.io], resources: [networkfences], verbs: [get, list, create, update]}

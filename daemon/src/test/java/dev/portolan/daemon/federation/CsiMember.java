@@ -130,7 +130,12 @@ final class CsiMember implements AutoCloseable {
                 new AgentPorts(
                         agentApi,
                         this::mounted,
-                        new AgentNode("node-1", "", PodFence.COOPERATIVE, Optional.of(snapshots())),
+                        new AgentNode(
+                                "node-1",
+                                "",
+                                PodFence.COOPERATIVE,
+                                Optional.of(snapshots()),
+                                Optional.empty()),
                         new NodeNetwork(0, 0),
                         new AgentClock(System::nanoTime, InstantSource.system()),
                         PauseBarrier.NEVER_PAUSED),

@@ -171,7 +171,8 @@ final class MirroredMember implements AutoCloseable {
                 new AgentPorts(
                         api,
                         (_, _) -> Optional.empty(),
-                        new AgentNode("one", "127.0.0.1", podFence(), Optional.empty()),
+                        new AgentNode(
+                                "one", "127.0.0.1", podFence(), Optional.empty(), Optional.empty()),
                         new NodeNetwork(0, 0),
                         new AgentClock(System::nanoTime, InstantSource.system()),
                         PauseBarrier.NEVER_PAUSED);

@@ -18,8 +18,11 @@ public record Obstacle(Reason reason, String message) {
         VolumeReplaced,
         /** Several snapshots in a row have failed. */
         SnapshotFailed,
-        /** A new primary cannot mount its claims, or cannot restore its snapshot into them. */
-        RestoreFailed
+        /** A primary cannot mount its claims, or cannot restore a snapshot into them. */
+        RestoreFailed,
+
+        /** A secondary's storage has failed a trial restore. */
+        TrialFailed
     }
 
     public Obstacle {

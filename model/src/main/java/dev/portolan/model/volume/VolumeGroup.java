@@ -58,6 +58,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
      * @param lease the terms under which this member renews its lease; only for a primary
      * @param discardDivergences the epochs whose unreplicated writes the agent deletes
      * @param rollback the member's part in a Restore that is running
+     * @param trial a token that asks for a trial restore before a planned move or a Restore;
+     *     otherwise empty
      */
     public record Spec(
             String group,
@@ -75,8 +77,10 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
             Optional<LeaseTerms> lease,
             List<Epoch> discardDivergences,
             MoverSettings mover,
-            Optional<Rollback> rollback) {
+            Optional<Rollback> rollback,
+            String trial) {
         public Spec {
+            trial = trial == null ? "" : trial;
             claims = Json.listOrEmpty(claims);
             claims.forEach(VolumeGroup::requireClaimName);
             promote = promote == null ? Optional.empty() : promote;
@@ -108,7 +112,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
                     Optional.empty(),
                     List.of(),
                     MoverSettings.DEFAULT,
-                    Optional.empty());
+                    Optional.empty(),
+                    "");
         }
 
         public Spec withTerm(Term newTerm) {
@@ -128,7 +133,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
                     lease,
                     discardDivergences,
                     mover,
-                    rollback);
+                    rollback,
+                    trial);
         }
 
         public Spec withPrimary(Optional<ClusterName> newPrimary) {
@@ -148,7 +154,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
                     lease,
                     discardDivergences,
                     mover,
-                    rollback);
+                    rollback,
+                    trial);
         }
 
         public Spec withLease(Optional<LeaseTerms> newLease, long newRenewed) {
@@ -168,7 +175,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
                     newLease,
                     discardDivergences,
                     mover,
-                    rollback);
+                    rollback,
+                    trial);
         }
     }
 
@@ -282,6 +290,22 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
      * @param generation the final snapshot, taken after the last write
      */
     public record StepDown(Epoch epoch, Generation generation) {}
+
+    /**
+     * The result of an agent's latest trial restore.
+     *
+     * @param token the {@link Spec#trial} that it answers
+     * @param failure the reason why a restore would fail; empty if the trial passed or was
+     *     inconclusive
+     */
+    public record TrialResult(String token, String failure) {
+        public static final TrialResult NONE = new TrialResult("", "");
+
+        public TrialResult {
+            token = token == null ? "" : token;
+            failure = failure == null ? "" : failure;
+        }
+    }
 
     /** The newest generation acknowledged by one target. */
     public record TargetProgress(ClusterName member, Generation generation) {}

@@ -18,7 +18,8 @@ import java.util.Optional;
  *     empty
  * @param writer the epoch in which this member last wrote the volumes
  * @param volumes the UID of the PersistentVolume that holds those writes, by claim
- * @param usedGenerations the highest number that an earlier host may have given to a snapshot
+ * @param usedGenerations the highest number that an earlier host may have given to a snapshot, or
+ *     that this member has lost
  * @param snapshots the way in which a primary on a real node takes snapshots
  */
 public record VolumeGroupHost(

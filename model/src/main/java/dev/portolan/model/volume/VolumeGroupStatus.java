@@ -6,6 +6,7 @@ import dev.portolan.model.resource.Json;
 import dev.portolan.model.volume.VolumeGroup.LeaseStatus;
 import dev.portolan.model.volume.VolumeGroup.StepDown;
 import dev.portolan.model.volume.VolumeGroup.TargetProgress;
+import dev.portolan.model.volume.VolumeGroup.TrialResult;
 
 import java.net.URI;
 import java.time.Instant;
@@ -49,7 +50,8 @@ public record VolumeGroupStatus(
         VolumeGroupHost host,
         List<Divergence> divergences,
         RestorePoint.Report retained,
-        Optional<Obstacle> obstacle) {
+        Optional<Obstacle> obstacle,
+        TrialResult trial) {
     public static final VolumeGroupStatus EMPTY =
             new VolumeGroupStatus(
                     Epoch.NONE,
@@ -69,7 +71,8 @@ public record VolumeGroupStatus(
                     VolumeGroupHost.NONE,
                     List.of(),
                     RestorePoint.Report.NONE,
-                    Optional.empty());
+                    Optional.empty(),
+                    TrialResult.NONE);
 
     public VolumeGroupStatus {
         epochSeen = epochSeen == null ? Epoch.NONE : epochSeen;
@@ -82,6 +85,7 @@ public record VolumeGroupStatus(
         retained = retained == null ? RestorePoint.Report.NONE : retained;
         message = message == null ? "" : message;
         obstacle = obstacle == null ? Optional.empty() : obstacle;
+        trial = trial == null ? TrialResult.NONE : trial;
         generationEpoch = generationEpoch == null ? Epoch.NONE : generationEpoch;
         stepDown = stepDown == null ? Optional.empty() : stepDown;
         lease = lease == null ? LeaseStatus.NONE : lease;
@@ -158,6 +162,10 @@ public record VolumeGroupStatus(
         return with(copy -> copy.obstacle = newObstacle);
     }
 
+    public VolumeGroupStatus withTrial(TrialResult newTrial) {
+        return with(copy -> copy.trial = newTrial);
+    }
+
     private VolumeGroupStatus with(Consumer<Copy> change) {
         var copy = new Copy(this);
         change.accept(copy);
@@ -179,7 +187,8 @@ public record VolumeGroupStatus(
                 copy.host,
                 divergences,
                 copy.retained,
-                copy.obstacle);
+                copy.obstacle,
+                copy.trial);
     }
 
     /** The fields that a copy can change. */
@@ -199,6 +208,7 @@ public record VolumeGroupStatus(
         private VolumeGroupHost host;
         private RestorePoint.Report retained;
         private Optional<Obstacle> obstacle;
+        private TrialResult trial;
 
         Copy(VolumeGroupStatus status) {
             epochSeen = status.epochSeen;
@@ -216,6 +226,7 @@ public record VolumeGroupStatus(
             host = status.host;
             retained = status.retained;
             obstacle = status.obstacle;
+            trial = status.trial;
         }
     }
 }

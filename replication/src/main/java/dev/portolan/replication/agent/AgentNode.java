@@ -8,10 +8,15 @@ import java.util.Optional;
  * @param address the address at which other agents reach it; if empty, they use the member's
  *     gateway
  * @param snapshots empty in a simulated member
+ * @param trialVolumes empty in a simulated member
  */
 public record AgentNode(
-        String name, String address, PodFence pods, Optional<StorageSnapshots> snapshots) {
+        String name,
+        String address,
+        PodFence pods,
+        Optional<StorageSnapshots> snapshots,
+        Optional<TrialVolumes> trialVolumes) {
     /** A simulated member, which has one agent for all its nodes. */
     public static final AgentNode WHOLE_MEMBER =
-            new AgentNode("", "", PodFence.COOPERATIVE, Optional.empty());
+            new AgentNode("", "", PodFence.COOPERATIVE, Optional.empty(), Optional.empty());
 }

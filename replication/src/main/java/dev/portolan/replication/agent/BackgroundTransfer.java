@@ -15,10 +15,11 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntUnaryOperator;
 
 /**
- * Sends chosen generations to one agent on a thread of its own, with a pause between attempts that
- * grows while they fail. One thread starts the attempts.
+ * Sends generations to one agent on a thread of its own, with a pause between attempts. One thread
+ * starts the attempts.
  */
 final class BackgroundTransfer {
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundTransfer.class);
@@ -27,14 +28,40 @@ final class BackgroundTransfer {
 
     private final GroupEnvironment environment;
     private final GenerationSender sender;
+    private final IntUnaryOperator pausePolls;
     private volatile boolean running;
+    private volatile String failure = "";
     private volatile long nextAttemptNanos;
     private final AtomicInteger failures = new AtomicInteger();
 
+    /** Creates a transfer whose pause grows while the attempts fail. */
     BackgroundTransfer(GroupEnvironment environment) {
+        this(
+                environment,
+                new GenerationSender(environment.self(), environment.options().tls()),
+                failed -> MIN_PAUSE_POLLS << failed);
+    }
+
+    private BackgroundTransfer(
+            GroupEnvironment environment, GenerationSender sender, IntUnaryOperator pausePolls) {
         this.environment = environment;
-        sender = new GenerationSender(environment.self(), environment.options().tls());
+        this.sender = sender;
+        this.pausePolls = pausePolls;
         nextAttemptNanos = nanos();
+    }
+
+    /**
+     * Creates a transfer that pauses only after a failure, and briefly, because an RPO depends on
+     * it.
+     */
+    static BackgroundTransfer urgent(GroupEnvironment environment, GenerationSender sender) {
+        return new BackgroundTransfer(
+                environment, sender, failed -> failed == 0 ? 0 : MIN_PAUSE_POLLS);
+    }
+
+    /** Returns the error of the last attempt, or an empty string. */
+    String failure() {
+        return failure;
     }
 
     boolean isRunning() {
@@ -47,33 +74,40 @@ final class BackgroundTransfer {
     }
 
     /** Starts an attempt, which calls {@link #send}, unless one is running or has just ended. */
-    void tryStart(Runnable attempt) {
+    void tryStart(String group, Runnable attempt) {
         if (!running && nanos() - nextAttemptNanos >= 0) {
             running = true;
-            Thread.ofPlatform().daemon().name("generation-transfer").start(() -> run(attempt));
+            Thread.ofPlatform()
+                    .daemon()
+                    .name("generation-transfer")
+                    .start(() -> run(group, attempt));
         }
     }
 
-    private void run(Runnable attempt) {
+    private void run(String group, Runnable attempt) {
         try {
             attempt.run();
             failures.set(0);
+            failure = "";
         } catch (ReplicationException e) {
-            LOG.info(
-                    "event=transfer-failed member={} reason=\"{}\"",
-                    environment.self(),
-                    e.getMessage());
+            if (!failure.equals(e.getMessage())) {
+                LOG.info("event=transfer-failed group={} reason=\"{}\"", group, e.getMessage());
+            }
+            failure = String.valueOf(e.getMessage());
             failures.updateAndGet(count -> Math.min(count + 1, MAX_DOUBLINGS));
         } finally {
             nextAttemptNanos =
                     nanos()
                             + environment.options().pollInterval().toNanos()
-                                    * (MIN_PAUSE_POLLS << failures.get());
+                                    * pausePolls.applyAsInt(failures.get());
             running = false;
         }
     }
 
-    /** Sends one generation, and returns once the target has stored it. */
+    /**
+     * Sends one generation, and returns once the target has stored it. An error starts with the
+     * target's name.
+     */
     void send(
             GenerationStore store,
             GenerationManifest manifest,
@@ -86,16 +120,17 @@ final class BackgroundTransfer {
                         .connect(
                                 new InetSocketAddress(target.address(), target.port()),
                                 environment.options().transferTimeout())) {
-            sender.send(socket, target.member(), store, manifest, epoch);
-        } catch (IOException e) {
-            throw new ReplicationException(
-                    "cannot send "
-                            + manifest.id()
-                            + " of "
-                            + manifest.group()
-                            + " to "
-                            + target.member(),
-                    e);
+            GenerationSender.TransferStats stats =
+                    sender.send(socket, target.member(), store, manifest, epoch);
+            LOG.debug(
+                    "event=generation-sent group={} id={} to={} pages={} bytes={}",
+                    store.group(),
+                    manifest.id(),
+                    target.member(),
+                    stats.pages(),
+                    stats.bytesOnWire());
+        } catch (IOException | ReplicationException e) {
+            throw new ReplicationException(target.member().value(), e);
         }
     }
 

@@ -113,6 +113,12 @@ final class CsiAddonsEngine implements ReplicationEngine {
     }
 
     @Override
+    public VolumeGroup.TrialResult trialResult(String token) {
+        // The storage promotes its own copy, so there is no restore to try.
+        return new VolumeGroup.TrialResult(token, "");
+    }
+
+    @Override
     public List<Divergence> divergences() {
         return divergences;
     }

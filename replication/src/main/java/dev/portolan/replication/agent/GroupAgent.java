@@ -52,6 +52,7 @@ final class GroupAgent {
     private final ReplicationEngine nativeEngine;
     private final ReplicationEngine csiAddonsEngine;
     private final StorageSnapshotter storageSnapshotter;
+    private final TrialRunner trials;
     private final GenerationReplicator replicator;
     private final VolumeLeaseRenewer leaseRenewer;
     private final ReentrantLock lock = new ReentrantLock();
@@ -96,17 +97,13 @@ final class GroupAgent {
         storageSnapshotter =
                 new StorageSnapshotter(
                         environment, pods, snapshotter, store, lock, this::isServingIn);
-        replicator =
-                new GenerationReplicator(
-                        self,
-                        generations.store(),
-                        ports.network(),
-                        options,
-                        gate::recordReplicated);
+replicator = new GenerationReplicator(environment, store, gate::recordReplicated);
         var parts =
                 new GroupParts(
                         directory, gate, ledger, volumes, pods, generations, imported, replicator);
-        nativeEngine = new NativeEngine(environment, parts, snapshotter, storageSnapshotter);
+        trials = new TrialRunner(environment, group, directory);
+        nativeEngine =
+                new NativeEngine(environment, parts, snapshotter, storageSnapshotter, trials);
         csiAddonsEngine = new CsiAddonsEngine(environment, parts);
         leaseRenewer = new VolumeLeaseRenewer(self, group, ports, gate, options);
     }
@@ -129,6 +126,10 @@ final class GroupAgent {
 
     StorageSnapshotter storageSnapshotter() {
         return storageSnapshotter;
+    }
+
+    TrialRunner trials() {
+        return trials;
     }
 
     Optional<VolumeGroup> desired() {
@@ -329,6 +330,10 @@ final class GroupAgent {
         Optional<GenerationManifest> newest = generations.newest();
         Optional<String> denial = current.isWriter() ? gate.denialReason() : Optional.empty();
         ReplicationEngine engine = desired.map(this::engineOf).orElse(nativeEngine);
+        // The result is read first, so that no answer is published without its obstacle.
+        VolumeGroup.TrialResult trial =
+                engine.trialResult(
+                        desired.map(volumeGroup -> volumeGroup.spec().trial()).orElse(""));
         Optional<Obstacle> obstacle = engine.obstacle(current.epochSeen());
         boolean writable =
                 current.isWriter()
@@ -357,6 +362,7 @@ final class GroupAgent {
                                         .flatMap(storageSnapshotter::report)),
                 engine.divergences(),
                 engine.retained(desired.flatMap(volumeGroup -> volumeGroup.spec().rollback())),
-                obstacle);
+                obstacle,
+                trial);
     }
 }

@@ -65,15 +65,19 @@ final class GroupWriteGate {
     }
 
     /**
-     * Returns true if this process has held the writer's lease, and has not been able to renew it.
+     * Returns true if this process has held the writer's lease, and has not been able to renew it,
+     * or if a witness has ended it.
      */
     boolean hasLeaseLapsed() {
         WriteFence current = fence;
         return current.ledger().isWriter()
-                && current.lease().isPresent()
-                && current.remaining(clock.nanos().getAsLong(), clock.wall().instant())
-                                .compareTo(writeMargin)
-                        <= 0;
+                && (current.witnessedEpoch().compareTo(current.ledger().epochSeen()) > 0
+                        || (current.lease().isPresent()
+                                && current.remaining(
+                                                        clock.nanos().getAsLong(),
+                                                        clock.wall().instant())
+                                                .compareTo(writeMargin)
+                                        <= 0));
     }
 
     Optional<String> pauseReason() {

@@ -6,6 +6,7 @@ import dev.portolan.model.volume.HostRequest;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupHost;
 import dev.portolan.model.volume.VolumeGroupStatus;
+import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.generation.GenerationManifest;
 import dev.portolan.replication.generation.GenerationStore;
 
@@ -28,6 +29,7 @@ final class HostedGroup implements AutoCloseable {
 
     private final AgentLoops dataLoops;
     private final GenerationReplicator toNextHost;
+    private volatile String loadProblem = "";
 
     HostedGroup(
             GroupEnvironment environment,
@@ -36,16 +38,8 @@ final class HostedGroup implements AutoCloseable {
             GenerationStore store) {
         this.environment = environment;
         this.store = store;
-        AgentPorts ports = environment.ports();
-
         agent = new GroupAgent(environment, ledger, directory, store);
-        toNextHost =
-                new GenerationReplicator(
-                        environment.self(),
-                        store,
-                        ports.network(),
-                        environment.options(),
-                        (_, _) -> {});
+toNextHost = new GenerationReplicator(environment, store, (_, _) -> {});
         leaseLoops = newLoops();
         dataLoops = newLoops();
         leaseLoops.repeat("lease", agent.leaseRenewer()::followTerms);
@@ -73,11 +67,10 @@ final class HostedGroup implements AutoCloseable {
                 "reconcile",
                 pollInterval,
                 () -> {
-                    // A large store takes minutes to load, for which neither its lease nor another
-                    // group may wait.
-                    store.load();
+                    load();
                     agent.reconcile();
                 });
+ dataLoops.every("trials", pollInterval, () -> agent.desired().ifPresent(_ -> agent.trials().run()));
         environment
                 .ports()
                 .node()
@@ -87,6 +80,18 @@ final class HostedGroup implements AutoCloseable {
                                 "storage-snapshots",
                                 pollInterval,
                                 () -> runStorageSnapshots(storage)));
+    }
+
+    /**
+     * A large store takes minutes to load, for which neither its lease nor another group may wait.
+     */
+    private void load() {
+        try {
+            store.load();
+        } catch (ReplicationException e) {
+            loadProblem = String.valueOf(e.getMessage());
+            throw e;
+        }
     }
 
     /** Stops everything but the renewal of the lease. The ledger does not change afterwards. */
@@ -104,8 +109,8 @@ final class HostedGroup implements AutoCloseable {
     }
 
     /**
-     * Returns true once the generations are known. Until then the agent gets no spec, and so
-     * reports no status.
+     * Returns true once the generations are known. Until then the agent gets no spec, and reports
+     * only its lease.
      */
     boolean isLoaded() {
         return store.isLoaded();
@@ -130,7 +135,21 @@ final class HostedGroup implements AutoCloseable {
     /** Writes the status if it differs from the stored one, as long as this node is the host. */
     private void publishStatus() {
         Optional<VolumeGroup> cached = agent.desired();
-        if (cached.isPresent() && !statusFor(cached.get()).equals(cached.get().status())) {
+        if (!store.isLoaded()) {
+            VolumeGroup.LeaseStatus lease = agent.leaseRenewer().report();
+            environment
+                    .ports()
+                    .member()
+                    .updateStatus(
+                            agent.group(),
+                            stored ->
+                                    ifHost(stored)
+                                            .map(group ->
+                                                    group.status()
+                                                            .withLease(lease)
+                                                            .withMessage(loadProblem))
+                                            .filter(status -> !status.equals(stored.status())));
+        } else if (cached.isPresent() && !statusFor(cached.get()).equals(cached.get().status())) {
             environment
                     .ports()
                     .member()
@@ -149,9 +168,11 @@ final class HostedGroup implements AutoCloseable {
         VolumeGroupStatus before = stored.status();
         VolumeGroupHost host = own.host().mergedWith(before.host());
         boolean lostGenerations =
-                before.generationEpoch().equals(host.writer())
+                (before.generationEpoch().equals(host.writer())
+                                || before.generationEpoch().equals(before.epochSeen()))
                         && own.generation().compareTo(before.generation()) < 0;
-        // The replicas hold those numbers, and would refuse lower ones.
+        // A writer's replicas hold those numbers, and would refuse lower ones. A replica has
+        // confirmed them for an enforced RPO.
         return own.withHost(lostGenerations ? host.withUsed(before.generation()) : host);
     }
 

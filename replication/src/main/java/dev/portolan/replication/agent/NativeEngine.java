@@ -1,5 +1,8 @@
 package dev.portolan.replication.agent;
 
+import com.google.common.collect.Maps;
+
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
@@ -9,11 +12,14 @@ import dev.portolan.model.volume.Rollback;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.generation.DivergenceDirectories;
+import dev.portolan.replication.generation.GenerationStore;
+import dev.portolan.replication.generation.RestoreTrial;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The engine for any storage: it takes snapshots of the mounted claims, sends them to the replicas,
@@ -28,6 +34,7 @@ final class NativeEngine implements ReplicationEngine {
 
     private record MountWait(Epoch epoch, long sinceNanos) {}
 
+    private final ClusterName self;
     private final AgentClock clock;
     private final DurableLedger ledger;
     private final GroupVolumes volumes;
@@ -38,6 +45,7 @@ final class NativeEngine implements ReplicationEngine {
     private final StorageSnapshotter storageSnapshotter;
     private final VolumeHandover handover;
     private final VolumeRollback rollback;
+    private final TrialRunner trials;
     private final DivergenceDirectories divergences;
     private final BackgroundTransfer toPrimary;
     private final FailureStreak failures = new FailureStreak();
@@ -47,7 +55,10 @@ final class NativeEngine implements ReplicationEngine {
             GroupEnvironment environment,
             GroupParts parts,
             GroupSnapshotter snapshotter,
-            StorageSnapshotter storageSnapshotter) {
+            StorageSnapshotter storageSnapshotter,
+            TrialRunner trials) {
+        self = environment.self();
+        this.trials = trials;
         AgentPorts ports = environment.ports();
         clock = ports.clock();
         ledger = parts.ledger();
@@ -67,15 +78,53 @@ final class NativeEngine implements ReplicationEngine {
     public String runNextAction(VolumeGroup volumeGroup) {
         // This comes first, because the action may be failing for lack of disk space.
         divergences.update(volumeGroup.spec().discardDivergences());
+        followTrials(volumeGroup.spec());
         String message = runOnceMounted(volumeGroup);
         rollback.prepare(volumeGroup.spec());
-        return rollback.problem(volumeGroup.spec()).orElse(message);
+        return message;
+    }
+
+    private void followTrials(VolumeGroup.Spec spec) {
+        EpochLedger current = ledger.get();
+        boolean standby =
+                current.nextAction(spec.promote()) instanceof AgentAction.ServeAsSecondary
+                        && !spec.primary().equals(Optional.of(self));
+        trials.follow(spec, standby ? newestAsSubject(spec) : rollback.trialSubject(spec));
+        rollback.problem(spec).ifPresent(problem -> trials.refuse(spec, problem));
+        if (failures.obstacle(current.epochSeen())
+                .filter(found -> found.reason() == Obstacle.Reason.RestoreFailed)
+                .isPresent()) {
+            trials.distrust();
+        }
+    }
+
+    private Optional<TrialRunner.Subject> newestAsSubject(VolumeGroup.Spec spec) {
+        GenerationStore store = generations.store();
+        Supplier<RestoreTrial> sample =
+                () -> {
+                    try (GenerationStore.Pin pin =
+                            store.pinNewest()
+                                    .orElseThrow(() ->
+                                            new ReplicationException("no generation is left"))) {
+                        return store.sampleForTrial(pin.manifest());
+                    }
+                };
+        return store.newest()
+                .map(_ ->
+                        new TrialRunner.Subject(sample, Maps.toMap(spec.claims(), claim -> claim)));
     }
 
     private String runOnceMounted(VolumeGroup volumeGroup) {
         if (rollback.isDue(volumeGroup.spec())) {
             snapshotter.resetInterval();
-            return rollback.apply(volumeGroup);
+            Optional<String> waiting = awaitMounts(volumeGroup);
+            if (waiting.isEmpty()) {
+                failures.attempt(
+                        ledger.get().epochSeen(),
+                        Obstacle.Reason.RestoreFailed,
+                        () -> rollback.apply(volumeGroup));
+            }
+            return waiting.orElse("");
         }
         EpochLedger current = ledger.get();
         if (current.writer().equals(current.epochSeen()) && !current.hasSteppedDown()) {
@@ -125,11 +174,15 @@ final class NativeEngine implements ReplicationEngine {
             noteWait(epoch, String.valueOf(e.getMessage()));
             throw e;
         }
+        return awaitMounts(volumeGroup);
+    }
+
+    private Optional<String> awaitMounts(VolumeGroup volumeGroup) {
         Optional<String> waiting = pods.awaitForRestore();
         if (waiting.isEmpty() || volumeGroup.spec().workload().scaledToZero()) {
             mountWait = Optional.empty();
         } else {
-            noteWait(epoch, waiting.get());
+            noteWait(ledger.get().epochSeen(), waiting.get());
         }
         return waiting;
     }
@@ -207,11 +260,13 @@ final class NativeEngine implements ReplicationEngine {
         spec.rollback()
                 .filter(wanted -> wanted.stage() == Rollback.Stage.Send && !spec.sendTo().isEmpty())
                 .ifPresent(wanted ->
-                        toPrimary.tryStart(() ->
-                                toPrimary.sendForRestore(
-                                        generations.store(),
-                                        wanted.generation(),
-                                        spec.sendTo().getFirst())));
+                        toPrimary.tryStart(
+                                spec.group(),
+                                () ->
+                                        toPrimary.sendForRestore(
+                                                generations.store(),
+                                                wanted.generation(),
+                                                spec.sendTo().getFirst())));
     }
 
     /**
@@ -229,7 +284,12 @@ final class NativeEngine implements ReplicationEngine {
 
     @Override
     public Optional<Obstacle> obstacle(Epoch epoch) {
-        return volumes.obstacle().or(() -> failures.obstacle(epoch));
+        return volumes.obstacle().or(() -> failures.obstacle(epoch)).or(trials::obstacle);
+    }
+
+    @Override
+    public VolumeGroup.TrialResult trialResult(String token) {
+        return trials.result();
     }
 
     @Override

@@ -30,6 +30,9 @@ interface ReplicationEngine {
     /** Returns a lasting problem with this member's volumes in an epoch. Thread-safe. */
     Optional<Obstacle> obstacle(Epoch epoch);
 
+    /** Returns the result of the latest trial restore, given the spec's token. Thread-safe. */
+    VolumeGroup.TrialResult trialResult(String token);
+
     /** Returns the unreplicated writes that this member keeps. Thread-safe. */
     List<Divergence> divergences();
 

@@ -361,18 +361,20 @@ final class RetainedStores {
             return; // It was revived meanwhile.
         }
         entry.transfer()
-                .tryStart(() -> {
-                    GenerationStore store =
-                            GenerationStore.open(
-                                    GroupName.parse(entry.marker().copy().group()),
-                                    directoryOf(entry.marker()),
-                                    environment.budget());
-                    try {
-                        work.accept(store);
-                    } finally {
-                        store.close();
-                    }
-                });
+                .tryStart(
+                        entry.marker().copy().group(),
+                        () -> {
+                            GenerationStore store =
+                                    GenerationStore.open(
+                                            GroupName.parse(entry.marker().copy().group()),
+                                            directoryOf(entry.marker()),
+                                            environment.budget());
+                            try {
+                                work.accept(store);
+                            } finally {
+                                store.close();
+                            }
+                        });
     }
 
     /** Sends the newest generation first, because a host whose volume was replaced waits for it. */

@@ -41,6 +41,7 @@ final class VolumeRollback {
     private final GroupPods pods;
     private final ImportedGeneration imported;
     private volatile Generation prepared = Generation.NONE;
+    private Optional<TrialRunner.Subject> subject = Optional.empty();
     private volatile Optional<GenerationManifest> withOtherClaims = Optional.empty();
 
     VolumeRollback(AgentPorts ports, GroupParts parts) {
@@ -71,10 +72,23 @@ final class VolumeRollback {
         } else if (!prepared.equals(wanted.orElseThrow())
                 && !manifest.equals(withOtherClaims)
                 && LocalGenerations.isIntact(store, manifest.get())) {
-            boolean fits = claimsFor(store, manifest.get(), spec).isPresent();
-            prepared = fits ? wanted.orElseThrow() : Generation.NONE;
-            withOtherClaims = manifest.filter(_ -> !fits);
+            subject =
+                    claimsFor(store, manifest.get(), spec)
+                            .map(claims ->
+                                    new TrialRunner.Subject(
+                                            () -> store.sampleForTrial(manifest.orElseThrow()),
+                                            claims));
+            prepared = subject.isPresent() ? wanted.orElseThrow() : Generation.NONE;
+            withOtherClaims = manifest.filter(_ -> subject.isEmpty());
         }
+    }
+
+    /** Returns the generation that has been prepared, for as long as the application runs. */
+    Optional<TrialRunner.Subject> trialSubject(VolumeGroup.Spec spec) {
+        return subject.filter(_ ->
+                spec.role() == VolumeGroup.Role.Primary
+                        && generationOf(spec, Rollback.Stage.Prepare)
+                                .equals(Optional.of(prepared)));
     }
 
     private GenerationStore storeOf(Optional<Rollback> rollback) {
@@ -129,23 +143,18 @@ final class VolumeRollback {
                 && !current.isWriter();
     }
 
-    /**
-     * Saves and replaces the volumes, and returns the status message. Safe to repeat after a crash.
-     */
-    String apply(VolumeGroup volumeGroup) {
+    /** Saves and replaces the volumes, which are mounted. Safe to repeat after a crash. */
+    void apply(VolumeGroup volumeGroup) {
         Generation number = generationOf(volumeGroup.spec(), Rollback.Stage.Apply).orElseThrow();
         GenerationStore store = storeOf(volumeGroup.spec().rollback());
-        Optional<GenerationManifest> manifest = store.find(number);
-        if (manifest.isEmpty()) {
-            return "generation " + number + " is not stored on this member";
-        }
-        Optional<String> unmounted = pods.awaitForRestore();
-        if (unmounted.isPresent()) {
-            return unmounted.get();
-        }
+        GenerationManifest manifest =
+                store.find(number)
+                        .orElseThrow(() ->
+                                new ReplicationException(
+                                        "generation " + number + " is not stored on this member"));
         EpochLedger current = ledger.get();
         Map<String, String> claims =
-                claimsFor(store, manifest.get(), volumeGroup.spec())
+                claimsFor(store, manifest, volumeGroup.spec())
                         .orElseThrow(() ->
                                 new ReplicationException(
                                         "generation "
@@ -157,7 +166,7 @@ final class VolumeRollback {
                 directories -> {
                     setAside(directories);
                     store.restore(
-                            manifest.get(),
+                            manifest,
                             Maps.transformValues(
                                     claims,
                                     claim -> Objects.requireNonNull(directories.get(claim))));
@@ -166,8 +175,7 @@ final class VolumeRollback {
                 "event=rolled-back group={} epoch={} generation={}",
                 current.group(),
                 current.epochSeen(),
-                manifest.get().id());
-        return "";
+                manifest.id());
     }
 
     /** Copies the volumes to a divergence directory, and marks their content as obsolete. */

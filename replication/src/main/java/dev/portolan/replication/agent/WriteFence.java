@@ -166,7 +166,7 @@ public record WriteFence(
                         rpo.replicas().isEmpty()
                                 ? Optional.of(
                                         "writes are paused until a replica has a snapshot within"
-                                            + " the RPO of "
+                                                + " the RPO of "
                                                 + rpo.seconds()
                                                 + " s")
                                 : rpo.replicas().stream()

@@ -1,7 +1,5 @@
 package dev.portolan.replication.csi;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -181,15 +179,13 @@ final class CsiRound implements StorageSnapshots.Round {
                 Math.max(
                         bytes(claim, "status", "capacity", "storage"),
                         bytes(snapshot, "status", "restoreSize"));
-        return objects.create(
-                ResourceType.VOLUME_CLAIMS,
-                "PersistentVolumeClaim",
-                root -> {
-                    // The holder bypasses the scheduler, which sets this for WaitForFirstConsumer.
-                    root.withObject("/metadata/annotations")
-                            .put("volume.kubernetes.io/selected-node", holder.node());
-                    ObjectNode spec = claim.mutableCopy().withObject("/spec");
-                    root.set("spec", spec.retain("accessModes", "storageClassName", "volumeMode"));
+        return objects.createClaim(
+                holder.node(),
+                spec -> {
+                    spec.setAll(
+                            claim.mutableCopy()
+                                    .withObject("/spec")
+                                    .retain("accessModes", "storageClassName", "volumeMode"));
                     spec.withObject("/resources/requests").put("storage", Long.toString(sizeBytes));
                     spec.putObject("dataSource")
                             .put("apiGroup", ResourceType.VOLUME_SNAPSHOTS.group())
@@ -222,8 +218,7 @@ final class CsiRound implements StorageSnapshots.Round {
     private Reference createHolder(List<String> blockClones) {
         List<String> clones = clonesByClaim.values().stream().map(it -> it.key().name()).toList();
         Document manifest =
-                holder.manifest(
-                        new GroupClaims(objects.group().name(), clones), blockClones::contains);
+                holder.manifest(new GroupClaims(objects.group(), clones), blockClones::contains);
         return objects.create(
                 ResourceType.PODS, "Pod", root -> root.setAll(manifest.mutableCopy()));
     }

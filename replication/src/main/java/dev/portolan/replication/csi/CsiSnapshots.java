@@ -75,7 +75,7 @@ public final class CsiSnapshots implements StorageSnapshots {
                                 .formatted(volume.driver()));
             }
         }
-        return new CsiRound(new TemporaryObjects(api, group), mounts, holder, volumes, groupClass);
+        return new CsiRound(temporaryObjects(group), mounts, holder, volumes, groupClass);
     }
 
     private Optional<String> groupClass(List<CsiRound.Volume> volumes) {
@@ -108,6 +108,10 @@ public final class CsiSnapshots implements StorageSnapshots {
 
     @Override
     public List<String> cleanUp(GroupClaims group) {
-        return new TemporaryObjects(api, group).deleteAll();
+        return temporaryObjects(group).deleteAll();
+    }
+
+    private TemporaryObjects temporaryObjects(GroupClaims group) {
+        return new TemporaryObjects(api, group.name(), TemporaryObjects.Purpose.SNAPSHOT);
     }
 }

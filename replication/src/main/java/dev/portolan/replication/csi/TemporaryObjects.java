@@ -8,9 +8,10 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationException;
-import dev.portolan.replication.agent.GroupClaims;
+import dev.portolan.replication.node.HolderPod;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,15 +21,27 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * Creates, reads and deletes the snapshots, claims and pod of a group's rounds. Not thread-safe.
+ * Creates, reads and deletes the snapshots, claims and pod of a group's rounds or trial restores.
+ * Not thread-safe.
  *
  * <p>They are in the tenant's namespace, so their names are random, and each read checks the UID
  * that the creation returned. The VolumeGroup owns them: when protection ends, the member's garbage
  * collector deletes them even if no agent runs.
  */
 final class TemporaryObjects {
-    private static final String NAME_PREFIX = "portolan-snapshot-";
-    private static final String LABEL = "portolan.dev/snapshot-of";
+    /** The uses of temporary objects. Each cleans up only its own. */
+    enum Purpose {
+        SNAPSHOT("portolan-snapshot-", "portolan.dev/snapshot-of"),
+        TRIAL(HolderPod.TRIAL_PREFIX, "portolan.dev/trial-of");
+
+        private final String namePrefix;
+        private final String label;
+
+        Purpose(String namePrefix, String label) {
+            this.namePrefix = namePrefix;
+            this.label = label;
+        }
+    }
 
     /** The label by which a VolumeGroupSnapshot selects the application's claims. */
     static final String SOURCE_LABEL = "portolan.dev/snapshot-source";
@@ -37,47 +50,60 @@ final class TemporaryObjects {
     record Reference(ResourceKey key, String uid) {}
 
     private final SnapshotApi api;
-    private final GroupClaims group;
+    private final GroupName group;
+    private final Purpose purpose;
     private String ownerUid = "";
 
-    TemporaryObjects(SnapshotApi api, GroupClaims group) {
+    TemporaryObjects(SnapshotApi api, GroupName group, Purpose purpose) {
+        this.purpose = purpose;
         this.api = api;
         this.group = group;
     }
 
-    GroupClaims group() {
+    GroupName group() {
         return group;
     }
 
     /** Returns the value of both labels. A group's name can be too long for one. */
     String labelValue() {
-        return UUID.nameUUIDFromBytes(group.name().toString().getBytes(UTF_8)).toString();
+        return UUID.nameUUIDFromBytes(group.toString().getBytes(UTF_8)).toString();
     }
 
     /** Reads the VolumeGroup's UID. Call it before {@link #create}. */
     void findOwner() {
-        ownerUid =
-                require(key(ResourceType.VOLUME_GROUPS, VolumeGroup.objectName(group.name())))
-                        .uid();
+        ownerUid = require(key(ResourceType.VOLUME_GROUPS, VolumeGroup.objectName(group))).uid();
     }
 
     Reference create(ResourceType type, String kind, Consumer<ObjectNode> content) {
-        ResourceKey key = key(type, NAME_PREFIX + UUID.randomUUID());
+        ResourceKey key = key(type, purpose.namePrefix + UUID.randomUUID());
         Document object =
                 Document.empty()
                         .edit(root -> {
                             content.accept(root.put("kind", kind));
                             ObjectNode metadata = root.withObject("/metadata");
                             metadata.put("name", key.name());
-                            metadata.withObject("/labels").put(LABEL, labelValue());
+                            metadata.withObject("/labels").put(purpose.label, labelValue());
                             metadata.putArray("ownerReferences")
                                     .addObject()
                                     .put("apiVersion", ResourceType.PORTOLAN_GROUP + "/v1alpha1")
                                     .put("kind", VolumeGroup.KIND)
-                                    .put("name", VolumeGroup.objectName(group.name()))
+                                    .put("name", VolumeGroup.objectName(group))
                                     .put("uid", ownerUid);
                         });
         return new Reference(key, api.create(key, object).uid());
+    }
+
+    /** Creates a claim whose volume is provisioned for a node. */
+    Reference createClaim(String node, Consumer<ObjectNode> spec) {
+        return create(
+                ResourceType.VOLUME_CLAIMS,
+                "PersistentVolumeClaim",
+                root -> {
+                    // The holder bypasses the scheduler, which sets this for WaitForFirstConsumer.
+                    root.withObject("/metadata/annotations")
+                            .put("volume.kubernetes.io/selected-node", node);
+                    spec.accept(root.putObject("spec"));
+                });
     }
 
     /** Reads an object, and fails if it was deleted or replaced. */
@@ -111,29 +137,31 @@ final class TemporaryObjects {
                                 root.withObject("/metadata/labels").put(SOURCE_LABEL, value)));
     }
 
-    /** Deletes the objects of all rounds, and returns those that still existed. */
+    /** Deletes the objects of all rounds or trials, and returns those that still existed. */
     List<String> deleteAll() {
         List<String> found = new ArrayList<>();
-        for (ResourceType type :
-                List.of(
-                        ResourceType.PODS,
-                        ResourceType.VOLUME_CLAIMS,
-                        ResourceType.VOLUME_SNAPSHOTS,
-                        SnapshotApi.GROUP_SNAPSHOTS)) {
-            for (Document object : api.list(type, namespace(), LABEL + "=" + labelValue())) {
-                // The right to label an object must not become the right to delete it.
-                if (object.name().startsWith(NAME_PREFIX)) {
-                    ResourceKey key = key(type, object.name());
-                    found.add(key.toString());
-                    if (!isTerminating(object)) {
-                        api.delete(key, object.uid());
-                    }
+        deleteAll(ResourceType.PODS, found);
+        deleteAll(ResourceType.VOLUME_CLAIMS, found);
+        if (purpose == Purpose.SNAPSHOT) {
+            deleteAll(ResourceType.VOLUME_SNAPSHOTS, found);
+            deleteAll(SnapshotApi.GROUP_SNAPSHOTS, found);
+            api.list(ResourceType.VOLUME_CLAIMS, namespace(), SOURCE_LABEL + "=" + labelValue())
+                    .forEach(claim -> labelSource(claim.name(), null));
+        }
+        return found;
+    }
+
+    private void deleteAll(ResourceType type, List<String> found) {
+        for (Document object : api.list(type, namespace(), purpose.label + "=" + labelValue())) {
+            // The right to label an object must not become the right to delete it.
+            if (object.name().startsWith(purpose.namePrefix)) {
+                ResourceKey key = key(type, object.name());
+                found.add(key.toString());
+                if (!isTerminating(object)) {
+                    api.delete(key, object.uid());
                 }
             }
         }
-        api.list(ResourceType.VOLUME_CLAIMS, namespace(), SOURCE_LABEL + "=" + labelValue())
-                .forEach(claim -> labelSource(claim.name(), null));
-        return found;
     }
 
     ResourceKey key(ResourceType type, String name) {
@@ -141,7 +169,7 @@ final class TemporaryObjects {
     }
 
     private Namespace namespace() {
-        return group.name().namespace();
+        return group.namespace();
     }
 
     private static boolean isTerminating(Document object) {

@@ -5,6 +5,7 @@ import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.Retention;
+import dev.portolan.replication.pages.NamespaceShares;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
  * The complete generations of a {@link GenerationStore}. A generation exists exactly if its
  * manifest file does, so one rename or deletion adds or removes it. Thread-safe.
  */
-final class GenerationCatalog {
+final class GenerationCatalog implements AutoCloseable {
     static final String STAGING_PREFIX = "staging-";
 
     private static final Logger LOG = LoggerFactory.getLogger(GenerationCatalog.class);
@@ -36,6 +37,7 @@ final class GenerationCatalog {
 
     private final GroupName group;
     private final Path root;
+    private final NamespaceShares.Account disk;
 
     // All guarded by this.
     private final TreeMap<GenerationId, GenerationManifest> complete = new TreeMap<>();
@@ -46,7 +48,8 @@ final class GenerationCatalog {
     private volatile boolean pruningSuspended;
     private volatile Generation spared = Generation.NONE;
 
-    GenerationCatalog(GroupName group, Path root) {
+    GenerationCatalog(GroupName group, Path root, NamespaceShares.Account disk) {
+        this.disk = disk;
         this.group = group;
         this.root = root;
     }
@@ -66,6 +69,7 @@ final class GenerationCatalog {
                 }
             }
         }
+        charge();
         // A process that was killed may have left a rename that is not durable yet.
         DurableFileOps.sync(root);
     }
@@ -131,11 +135,13 @@ final class GenerationCatalog {
 
     /** Durably adds a generation whose manifest file and pages are synced, and prunes old ones. */
     synchronized void publish(Path manifestFile, GenerationManifest manifest) throws IOException {
+        disk.take(0);
         Files.move(manifestFile, file(manifest.id()), StandardCopyOption.ATOMIC_MOVE);
         complete.remove(manifest.id());
         DurableFileOps.sync(root);
         complete.put(manifest.id(), manifest);
         transferBases.values().removeIf(id -> id.epoch().compareTo(manifest.id().epoch()) < 0);
+        charge();
         prune();
     }
 
@@ -192,6 +198,7 @@ final class GenerationCatalog {
         if (!ids.isEmpty()) {
             DurableFileOps.sync(root);
             ids.forEach(complete::remove);
+            charge();
         }
     }
 
@@ -217,5 +224,14 @@ final class GenerationCatalog {
                 root.resolve(DAMAGED_PREFIX + id + MANIFEST_SUFFIX),
                 StandardCopyOption.ATOMIC_MOVE);
         DurableFileOps.sync(root);
+    }
+
+    private void charge() {
+        disk.set(complete.keySet().stream().mapToLong(id -> file(id).toFile().length()).sum());
+    }
+
+    @Override
+    public void close() {
+        disk.close();
     }
 }

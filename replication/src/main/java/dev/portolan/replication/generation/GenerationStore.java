@@ -79,7 +79,7 @@ public final class GenerationStore {
         this.budget = budget;
         stampsHeap = budget.heap().open(group.namespace());
         pages = new PageStore(packs, budget, group.namespace());
-        catalog = new GenerationCatalog(group, root);
+        catalog = new GenerationCatalog(group, root, budget.disk().open(group.namespace()));
         maintenance = new StoreMaintenance(catalog, pages);
     }
 
@@ -209,6 +209,11 @@ public final class GenerationStore {
         catalog.keepAsTransferBase(peer, manifest.id());
     }
 
+    /** Returns an account for the heap that work on this store takes. */
+    public NamespaceShares.Account openHeapAccount() {
+        return budget.heap().open(group.namespace());
+    }
+
     public Path manifestFile(GenerationManifest manifest) {
         return catalog.file(manifest.id());
     }
@@ -245,9 +250,7 @@ public final class GenerationStore {
             StagedGeneration staged, GenerationId id, Map<String, Path> volumes, WritePause pause)
             throws IOException {
         Optional<GenerationManifest> newest = catalog.pin(_ -> true);
-        try (var builder =
-                new SnapshotBuilder(
-                        group, id, volumes, pages, budget.heap().open(group.namespace()))) {
+        try (var builder = new SnapshotBuilder(group, id, volumes, pages, openHeapAccount())) {
             long lossCount = staged.lossCountAtStart();
             ChangeStamps stamps =
                     lastSnapshot
@@ -456,6 +459,15 @@ public final class GenerationStore {
         }
     }
 
+    /** Samples the metadata of a generation that is pinned or spared. */
+    public RestoreTrial sampleForTrial(GenerationManifest manifest) {
+        try (ManifestReader entries = ManifestReader.open(manifestFile(manifest))) {
+            return RestoreTrial.sample(entries);
+        } catch (IOException e) {
+            throw new ReplicationException("cannot read " + manifest.id() + " of " + group, e);
+        }
+    }
+
     /** Returns the size of the stored pages. */
     public long storedBytes() {
         return pages.storedBytes();
@@ -475,7 +487,8 @@ public final class GenerationStore {
 
     /** Returns the store's share of the {@link StoreBudget}. Do not use the store afterwards. */
     public void close() {
-        try (stampsHeap) {
+        try (stampsHeap;
+                catalog) {
             pages.close();
         } catch (IOException e) {
             throw new ReplicationException("cannot close the generations of " + group, e);

@@ -5,6 +5,7 @@ import dev.portolan.replication.generation.GenerationManifest;
 import dev.portolan.replication.generation.GenerationStore;
 import dev.portolan.replication.generation.ManifestReader;
 import dev.portolan.replication.generation.StagedGeneration;
+import dev.portolan.replication.pages.NamespaceShares;
 import dev.portolan.replication.pages.PageDigest;
 import dev.portolan.replication.pages.PageReader;
 
@@ -41,10 +42,11 @@ final class IncomingTransfer {
 
     /** Receives and commits the generation, and confirms it to the sender. */
     GenerationManifest run() throws IOException {
-        try (StagedGeneration staged = keepAlive.during(store::stageIncoming)) {
+        try (StagedGeneration staged = keepAlive.during(store::stageIncoming);
+                NamespaceShares.Account heap = store.openHeapAccount()) {
             Optional<GenerationStore.Pin> newest = store.pinNewest();
             try {
-                receive(staged, newest.map(GenerationStore.Pin::manifest));
+                receive(staged, newest.map(GenerationStore.Pin::manifest), heap);
             } catch (BufferUnderflowException e) {
                 throw new IOException("received a truncated frame", e);
             } finally {
@@ -63,7 +65,10 @@ final class IncomingTransfer {
         }
     }
 
-    private void receive(StagedGeneration staged, Optional<GenerationManifest> newest)
+    private void receive(
+            StagedGeneration staged,
+            Optional<GenerationManifest> newest,
+            NamespaceShares.Account heap)
             throws IOException {
         channel.send(FrameType.WELCOME, newest.map(GenerationManifest::digest).orElse(""));
         boolean senderHasBase = channel.expect(FrameType.BASE).payload().get() != 0;
@@ -72,6 +77,9 @@ final class IncomingTransfer {
         BitSet needed =
                 keepAlive.during(() -> {
                     checkAnnounced(staged.readManifest());
+                    heap.take(
+                            staged.manifest().pageCount()
+                                    / 2); // the bitmap, as it grows and is sent
                     return findMissingPages(staged.manifestFile(), newest.map(store::manifestFile));
                 });
         byte[] bitmap = needed.toByteArray();

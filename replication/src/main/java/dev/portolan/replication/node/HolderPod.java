@@ -19,11 +19,18 @@ import java.util.function.Predicate;
  * only container is a gate that is never admitted.
  */
 public record HolderPod(String node, String image) {
+    /** The start of the names of the pods and claims of trial restores. */
+    public static final String TRIAL_PREFIX = "portolan-trial-";
+
     private static final String NAME_PREFIX = "portolan-holder-";
     private static final String LABEL = "portolan.dev/volume-holder";
 
     static boolean is(Document pod) {
         return pod.name().startsWith(NAME_PREFIX) && !GateContainer.isIn(pod);
+    }
+
+    static boolean isOfTrial(Document pod) {
+        return pod.name().startsWith(TRIAL_PREFIX) && !GateContainer.isIn(pod);
     }
 
     ResourceKey key(GroupClaims group) {

@@ -18,14 +18,29 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class LocalPods {
     private final NodeApi api;
     private final NodeFiles node;
+    private final boolean ofTrials;
     private final Map<String, PodCgroup> cgroupsByUid = new ConcurrentHashMap<>();
 
     /** Gates that were admitted, and no longer block their pod although they may still run. */
     private final Set<Long> admittedGates = ConcurrentHashMap.newKeySet();
 
+    /**
+     * Sees all pods but those of trial restores, which must neither attract a group to a node nor
+     * pass for the workload's pod in a promotion.
+     */
     public LocalPods(NodeApi api, NodeFiles node) {
+        this(api, node, false);
+    }
+
+    private LocalPods(NodeApi api, NodeFiles node, boolean ofTrials) {
         this.api = api;
         this.node = node;
+        this.ofTrials = ofTrials;
+    }
+
+    /** Returns an instance that sees only the pods of trial restores. */
+    public static LocalPods ofTrials(NodeApi api, NodeFiles node) {
+        return new LocalPods(api, node, true);
     }
 
     /** Returns false until the agent has listed the node's pods once. */
@@ -42,7 +57,7 @@ public final class LocalPods {
         admittedGates.removeIf(pid -> ProcessHandle.of(pid).isEmpty());
         List<LocalPod> pods = new ArrayList<>();
         for (Document pod : api.pods().orElse(List.of())) {
-            if (LocalPod.usesAny(pod, namespace, claims)) {
+            if (LocalPod.usesAny(pod, namespace, claims) && HolderPod.isOfTrial(pod) == ofTrials) {
                 try {
                     pods.add(observe(pod));
                 } catch (IOException e) {

@@ -187,7 +187,7 @@ public final class NodePodFence implements PodFence {
             if (!watchdog.held(group.name()).containsAll(unguarded)) {
                 LOG.warn(
                         "event=pods-frozen group={} pods={} reason=\"they can write before any"
-                            + " gate, and the lease has ended\"",
+                                + " gate, and the lease has ended\"",
                         group.name(),
                         unguarded.size());
                 watchdog.hold(group.name(), unguarded);
@@ -220,6 +220,7 @@ public final class NodePodFence implements PodFence {
                     KILL_TIMEOUT,
                     "their processes did not end",
                     () -> watchdog.isDone(group.name()));
+            freezer.thawUnlessInUse(cgroups(pods.using(group), _ -> true));
         } catch (IOException e) {
             throw new ReplicationException("cannot stop the pods of " + group.name(), e);
         } finally {

@@ -33,7 +33,7 @@ public final class Watchdog {
     private static final String LEASE = ".lease";
     private static final String HELD = ".held.lease";
     private static final String KILLED = ".killed.lease";
-    private static final String KILL_LINE = "kill ";
+    private static final String KILL_LINE = "";
     private static final String PAUSE_LINE = "pause ";
     private static final Duration NEVER = Duration.ofMillis(Long.MAX_VALUE);
 
@@ -157,7 +157,7 @@ public final class Watchdog {
 
     private List<PodCgroup> pods(Path file, String kind) throws IOException {
         return lines(file).stream()
-                .filter(line -> line.startsWith(kind))
+                .filter(line -> line.startsWith(kind + "/"))
                 .map(line -> new PodCgroup(node.resolve(line.substring(kind.length()))))
                 .filter(PodCgroup::exists)
                 .toList();

@@ -198,7 +198,8 @@ public final class OperationDecider {
                 "Seeding",
                 "waiting until "
                         + target
-                        + " holds a copy that meets the RPO; the application keeps running",
+                        + " holds a copy that meets the RPO, and has run a trial restore; the"
+                        + " application keeps running",
                 now);
     }
 

@@ -218,7 +218,7 @@ public final class RecoveryRecorder {
 
     /**
      * Returns the time of the last snapshot that the new primary took from the old one, once it
-     * takes no more for any group.
+     * takes no more for any group. Empty if it has lost a later one.
      */
     private static Optional<Instant> lastConfirmedSnapshot(ApplicationView view, Recovery move) {
         List<Instant> times =
@@ -243,6 +243,11 @@ public final class RecoveryRecorder {
                                                                                         .compareTo(
                                                                                                 grant
                                                                                                         .floor())
+                                                                                >= 0
+                                                                        && status.generation()
+                                                                                        .compareTo(
+                                                                                                status.host()
+                                                                                                        .usedGenerations())
                                                                                 >= 0))
                                         .flatMap(VolumeGroupStatus::cutTime)
                                         .stream())

@@ -13,6 +13,7 @@ import dev.portolan.replication.recovery.GroupDecision;
 import dev.portolan.replication.recovery.ProtectionPhase;
 import dev.portolan.replication.recovery.RecoveryContext;
 import dev.portolan.replication.recovery.RollbackDecider;
+import dev.portolan.replication.recovery.TrialRequest;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 
@@ -114,7 +115,16 @@ final class RestoreProgress {
                         .lastRecovery()
                         .filter(_ -> RecoveryRecorder.settledPrimary(decisions).isPresent());
         if (recovery.isEmpty()) {
-            return status.running("Restoring", application.reason(), now);
+            return view.obstacleOn(status.target().orElseThrow())
+                    .filter(obstacle -> obstacle.reason() == Obstacle.Reason.RestoreFailed)
+                    .map(obstacle ->
+                            status.running(
+                                    obstacle.reason().name(),
+                                    obstacle.message()
+                                            + "; the agent keeps trying; to give up, fail over to a"
+                                            + " replica",
+                                    now))
+                    .orElseGet(() -> status.running("Restoring", application.reason(), now));
         }
         if (view.groups().stream().allMatch(RestoreProgress::isReplicated)) {
             return status.succeeded(recovery.get().describe(), recovery, now);
@@ -151,6 +161,16 @@ final class RestoreProgress {
             VolumeGroup volumeGroup = group.volumeGroups().get(primary);
             RestorePoint chosen =
                     RollbackDecider.pendingPoint(view, group.grant().orElseThrow()).orElseThrow();
+            Optional<String> failure =
+                    TrialRequest.answer(view, group, primary)
+                            .map(VolumeGroup.TrialResult::failure)
+                            .filter(text -> !text.isEmpty());
+            if (failure.isPresent()) {
+                return status.failed(
+                        Obstacle.Reason.TrialFailed.name(),
+                        "on " + primary + ", " + failure.get() + "; nothing was restored",
+                        now);
+            }
             if (volumeGroup != null && !isAvailable(view, group, chosen)) {
                 return status.failed(
                         "RestorePointLost",

@@ -9,8 +9,8 @@ import java.util.Map;
 /**
  * Divides one resource of a volume agent among namespaces. A namespace may grow while it has less
  * than four times what is still free, so it always leaves room for others (Choudhury and Hahne,
- * "Dynamic queue length thresholds", 1998). It may also return to the largest size that it was granted, so that a
- * newcomer cannot stop it from replacing what it has released. Thread-safe.
+ * "Dynamic queue length thresholds", 1998). It may also return to the largest size that it was
+ * granted, so that a newcomer cannot stop it from replacing what it has released. Thread-safe.
  */
 public final class NamespaceShares {
     private static final int TIMES_FREE = 4;
@@ -58,11 +58,14 @@ public final class NamespaceShares {
                 long used = bytesByNamespace.getOrDefault(namespace, 0L);
                 long free = capacity.freeBytes(totalBytes);
                 if (used < TIMES_FREE * free) {
-mostBytesByNamespace.merge(namespace, used + bytes, Math::max);
-} else if (free <= 0 || used + bytes > mostBytesByNamespace.getOrDefault(namespace, 0L)) {
-throw new IOException("the snapshots of namespace %s use %d MiB on this node, which is its share of %s".formatted(namespace, used >> 20, resourceAndRemedy));
-}
-set(heldBytes + bytes);
+                    mostBytesByNamespace.merge(namespace, used + bytes, Math::max);
+                } else if (free <= 0
+                        || used + bytes > mostBytesByNamespace.getOrDefault(namespace, 0L)) {
+                    throw new IOException(
+                            "the snapshots of namespace %s use %d MiB on this node, which is its share of %s"
+                                    .formatted(namespace, used >> 20, resourceAndRemedy));
+                }
+                set(heldBytes + bytes);
             }
         }
 

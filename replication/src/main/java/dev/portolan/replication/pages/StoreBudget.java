@@ -20,10 +20,10 @@ public record StoreBudget(NamespaceShares heap, NamespaceShares disk) {
                 new NamespaceShares(
                         used -> heapBytes - used,
                         "the volume agent's memory; protect fewer files, or give the agent more"
-                            + " memory"),
+                                + " memory"),
                 new NamespaceShares(
                         disk,
                         "the disk; lower the policy's retention, purge retained copies, or free"
-                            + " space on the node"));
+                                + " space on the node"));
     }
 }

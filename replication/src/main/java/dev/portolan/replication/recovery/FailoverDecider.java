@@ -144,7 +144,7 @@ final class FailoverDecider {
     /**
      * Selects the new primary among the members that can take over every group of the application.
      * The order is the same for each group, so that they never part: the most groups already
-     * granted, then the latest snapshot of the stalest group, then the name.
+     * granted, then no obstacle, then the latest snapshot of the stalest group, then the name.
      */
     private static Optional<Candidate> selectSuccessor(GroupState state, Instant lostAt) {
         RecoveryContext context = state.context();
@@ -159,6 +159,8 @@ final class FailoverDecider {
                 .min(
                         Comparator.comparingLong((Candidate candidate) ->
                                         groupsToMove(context, candidate.member()).count())
+                                .thenComparing(candidate ->
+                                        context.view().obstacleOn(candidate.member()).isPresent())
                                 .thenComparing(
                                         candidate -> stalestSnapshot(context, candidate.member()),
                                         Comparator.reverseOrder())

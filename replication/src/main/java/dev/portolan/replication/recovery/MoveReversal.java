@@ -7,6 +7,7 @@ import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.lease.VolumeLease;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 
@@ -26,18 +27,14 @@ public final class MoveReversal {
      */
     private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(10);
 
+    private static final String UNCONFIRMED = "the target's volume agent did not confirm its epoch";
+
     private MoveReversal() {}
 
     /** Asks the target of a move to step down, if the move is to turn back. */
     static Optional<GroupDecision> tryBegin(GroupState state, VolumeGroupSpecs specs) {
         ApplicationView view = state.context().view();
-        return unfinishedMove(view)
-                .filter(move ->
-                        move.to().equals(state.grant().primary())
-                                && state.context().policy().csiAddons().isEmpty())
-                .filter(move ->
-                        view.isReady(move.from())
-                                && view.groups().stream().allMatch(group -> canGoBack(group, move)))
+        return reversibleMove(state)
                 .flatMap(move ->
                         cause(view, move)
                                 .or(() ->
@@ -55,6 +52,95 @@ public final class MoveReversal {
                                                                     "MoveReversed",
                                                                     reason)));
                                 }));
+    }
+
+    /**
+     * Gives up the epoch of a target whose agent does not confirm it. The target has not written,
+     * because a promotion first records lease terms. This step moves the Lease on to the next
+     * epoch, so that no promotion in flight can still do that; {@link #completeWithdrawal} follows.
+     *
+     * @param patience the time after the grant that the agent gets
+     */
+    static Optional<GroupDecision> withdrawIfUnconfirmed(FencingProof proof, Duration patience) {
+        GroupState state = proof.state();
+        ApplicationView view = state.context().view();
+        Grant grant = state.grant();
+        boolean unconfirmed =
+                isGrantOfMove(grant)
+                        && state.primaryVolumeGroup()
+                                .filter(target ->
+                                        target.status().epochSeen().next().equals(grant.epoch()))
+                                .isPresent()
+                        && proof.live().isEmpty();
+        Duration waited =
+                state.context().now().uptime().minus(state.timers().grantedSince().orElseThrow());
+        boolean overdue =
+                waited.compareTo(patience) >= 0
+                        && view.runningOperation().filter(RecoveryOperation::isFailover).isEmpty();
+        return reversibleMove(state)
+                .filter(move -> unconfirmed && (overdue || isRequested(view, move.from())))
+                .flatMap(move ->
+                        state.group()
+                                .lease()
+                                .map(stored ->
+                                        state.fenced(
+                                                        ProtectionPhase.FailingBack,
+                                                        "returning to "
+                                                                + move.from()
+                                                                + ", because "
+                                                                + UNCONFIRMED)
+                                                .prependEffects(
+                                                        List.of(
+                                                                new ReplicationEffect.UpdateLease(
+                                                                        new VolumeLease(
+                                                                                grant.group(),
+                                                                                grant.epoch()
+                                                                                        .next(),
+                                                                                move.from(),
+                                                                                List.of()),
+                                                                        Optional.of(
+                                                                                stored
+                                                                                        .revision()))))));
+    }
+
+    /** Grants the next epoch to a move's source, if the Lease already names both. */
+    static Optional<GroupDecision> completeWithdrawal(GroupState state) {
+        Grant grant = state.grant();
+        String reason =
+                reasonPrefix(grant.primary()) + ", because " + UNCONFIRMED + "; nothing is lost";
+        return state.group()
+                .lease()
+                .map(ApplicationView.ObservedLease::lease)
+                .filter(lease -> isGrantOfMove(grant) && lease.epoch().equals(grant.epoch().next()))
+                .map(lease ->
+                        state.raiseEpoch(
+                                lease.holder(),
+                                grant.floor(),
+                                reason,
+                                ProtectionPhase.FailingBack,
+                                new ReplicationEffect.RecordEvent(
+                                        Severity.Warning, "MoveReversed", reason)));
+    }
+
+    private static boolean isGrantOfMove(Grant grant) {
+        GrantCause cause = GrantCause.fromReason(grant.reason());
+        return cause == GrantCause.RELOCATE || cause == GrantCause.FAILBACK;
+    }
+
+    /**
+     * Returns the unfinished move to this group's primary, if its source could take all groups
+     * back.
+     */
+    private static Optional<Recovery> reversibleMove(GroupState state) {
+        ApplicationView view = state.context().view();
+        return unfinishedMove(view)
+                .filter(move ->
+                        move.to().equals(state.grant().primary())
+                                && state.context().policy().csiAddons().isEmpty())
+                .filter(move ->
+                        view.isReady(move.from())
+                                && view.groups().stream()
+                                        .allMatch(group -> canGoBack(group, move)));
     }
 
     /** Returns the move that takes the application back, once a group has begun it. */

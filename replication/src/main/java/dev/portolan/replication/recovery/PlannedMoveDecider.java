@@ -31,8 +31,9 @@ final class PlannedMoveDecider {
     }
 
     /**
-     * Asks the primary to step down if a move is wanted and the target's replicas meet the RPO. An
-     * automatic failback also waits until the target has been ready long enough.
+     * Asks the primary to step down if a move is wanted, and the target's replicas meet the RPO and
+     * have passed a trial restore. An automatic failback also waits until the target has been ready
+     * long enough.
      */
     Optional<GroupDecision> tryBegin(GroupState state, VolumeGroupSpecs specs) {
         return plannedMove(state)
@@ -44,6 +45,7 @@ final class PlannedMoveDecider {
                         groupsToMove(state, move)
                                 .allMatch(group ->
                                         isUpToDate(group, move.target())
+                                                && TrialRequest.hasPassed(group, move.target())
                                                 && obstacle(group, move.target()).isEmpty()))
                 .map(move -> {
                     String steps =

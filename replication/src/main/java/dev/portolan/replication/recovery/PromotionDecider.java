@@ -8,6 +8,7 @@ import dev.portolan.replication.ReplicationOptions;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -43,6 +44,14 @@ final class PromotionDecider {
                                                 .epochSeen()
                                                 .equals(state.grant().epoch()))
                                 .isPresent());
+    }
+
+    /**
+     * Takes a planned move back from a target that stays silent. The application is down meanwhile.
+     */
+    Optional<GroupDecision> withdrawIfUnconfirmed(FencingProof proof) {
+        return MoveReversal.withdrawIfUnconfirmed(
+                proof, Collections.min(List.of(CONFIRMATION_TIMEOUT, options.stepDownTimeout())));
     }
 
     GroupDecision decide(FencingProof proof, VolumeGroupSpecs specs) {

@@ -76,9 +76,11 @@ public final class RecoveryDecider {
                         .map(currentLease -> currentLease.lease().epoch())
                         .orElse(Epoch.NONE);
         if (leaseEpoch.compareTo(grant.epoch()) > 0) {
-            return state.unfenced(
-                    state.transitionPhase(),
-                    "the lease is newer than the grant that was read; retrying");
+            return MoveReversal.completeWithdrawal(state)
+                    .orElseGet(() ->
+                            state.unfenced(
+                                    state.transitionPhase(),
+                                    "the lease is newer than the grant that was read; retrying"));
         }
         List<VolumeLease.Entry> recorded =
                 state.group()
@@ -94,6 +96,10 @@ public final class RecoveryDecider {
     private GroupDecision decideUnderLease(FencingProof proof) {
         GroupState state = proof.state();
         ReplicationPlanner.Selection selection = selectReplicas(state);
+        Optional<GroupDecision> withdrawal = promotion.withdrawIfUnconfirmed(proof);
+        if (withdrawal.isPresent()) {
+            return withdrawal.get().withReplicas(selection);
+        }
         Optional<VolumeGroup> promoted = state.promotedVolumeGroup();
         // The version of new terms derives from the revision of the stored Lease.
         boolean needsTerms =

@@ -106,10 +106,18 @@ public final class RollbackDecider {
                                                 point.source())));
     }
 
-    /** Asks the primary to step down, once it has prepared the chosen generation of every group. */
+    /**
+     * Asks the primary to step down, once it has prepared and tried the chosen generation of every
+     * group.
+     */
     static Optional<GroupDecision> tryBegin(GroupState state, VolumeGroupSpecs specs) {
         return pendingPoint(state)
-                .filter(_ -> pendingGroups(state).allMatch(RollbackDecider::isPrepared))
+                .filter(_ ->
+                        pendingGroups(state)
+                                .allMatch(group ->
+                                        isPrepared(group)
+                                                && TrialRequest.hasPassed(
+                                                        group, group.grant().primary())))
                 .map(point -> {
                     String steps =
                             state.grant().primary()

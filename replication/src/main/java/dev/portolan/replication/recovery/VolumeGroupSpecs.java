@@ -153,7 +153,8 @@ final class VolumeGroupSpecs {
                         .map(Divergence.Id::epoch)
                         .toList(),
                 context.policy().moverSettings(),
-                rollback);
+                rollback,
+                TrialRequest.tokenFor(context.view(), grant, member));
     }
 
     /**

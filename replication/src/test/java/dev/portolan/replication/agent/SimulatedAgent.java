@@ -419,6 +419,8 @@ public final class SimulatedAgent {
                         .withHost(VolumeGroupHost.of("", "", false, "", ledger().writer()))
                         .withLease(fence.leaseStatus(""))
                         .withObstacle(obstacle())
+                        .withTrial(
+                                new VolumeGroup.TrialResult(observedSpec.orElseThrow().trial(), ""))
                         .withRetained(
                                 new RestorePoint.Report(
                                         generations.descendingMap().values().stream()

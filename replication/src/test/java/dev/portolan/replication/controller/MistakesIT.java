@@ -9,14 +9,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.fixture.ExternalPrograms;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RestorePoint;
+import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.WriteGate;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.agent.VolumeAgent;
+import dev.portolan.replication.fake.FakeVolumeMember;
 import dev.portolan.replication.fake.ReplicationTestbed;
+import dev.portolan.replication.generation.DurableFileOps;
+import dev.portolan.replication.generation.StoreFixture;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -267,21 +273,195 @@ class MistakesIT {
     }
 
     @Test
+    void aMoveToAVolumeThatCannotBeEmptiedIsRefusedBeforeTheSourceStops() throws Exception {
+        nestTooDeeply("lon");
+
+        federation.request("move", "'type': 'Relocate', 'target': 'lon'");
+
+        String cause =
+                "on lon, a trial restore failed: cannot empty the volume: it has more than 256"
+                        + " levels";
+        assertThat(awaitEnd("move").message()).startsWith(cause);
+        assertThat(awaitPhase("Degraded")).isEqualTo(cause);
+        assertThat(federation.events()).noneMatch(event -> event.startsWith("RelocateStarted"));
+        assertThat(StoreFixture.names(journal("lon").getParent())).containsExactly("d");
+    }
+
+    @Test
     @Tag("slow")
-    void aFailbackWhoseTargetCannotRestoreGoesBackByItselfAndStays() throws Exception {
-        // A restore cannot empty a volume that is nested this deeply.
-        Files.createDirectories(journal("lon").resolveSibling("d/".repeat(300)));
+    void storageThatRefusesChownIsFoundInAdvanceAndTakesTheDataWithSkipOwners() throws Exception {
+        StoreFixture.assumeMountPrivileges();
+        Files.setAttribute(journal("fra"), "unix:uid", 1234);
+        Files.setAttribute(journal("fra"), "unix:mode", 04755);
+        Instant changed = federation.now();
+        awaitStatus(
+                federation,
+                status -> status.replicas().getFirst().cutTime().orElseThrow().isAfter(changed));
+        // A file system of another user namespace accepts only the owners that it maps.
+        Path volume = Files.createDirectory(root.resolve("foreign"));
+        Process holder =
+                new ProcessBuilder(
+                                ExternalPrograms.require("unshare").toString(),
+                                "-Urm",
+                                "sh",
+                                "-ec",
+                                "mount -t tmpfs tmpfs " + volume + "; echo mounted; exec sleep 90")
+                        .redirectErrorStream(true)
+                        .start();
+        try {
+            assertThat(holder.inputReader().readLine()).isEqualTo("mounted");
+            Path claim = journal("lon").getParent();
+            Files.delete(claim);
+            Files.createSymbolicLink(claim, Path.of("/proc/" + holder.pid() + "/root" + volume));
+
+            federation.request("refused", "'type': 'Relocate', 'target': 'lon'");
+            assertThat(awaitEnd("refused").message())
+                    .contains("cannot set the owner of data-orders-0/", "set skipOwners");
+            awaitPhase("Degraded");
+            assertThat(federation.status().epoch()).isEqualTo(new Epoch(1));
+
+            federation.editPolicy(spec -> spec.put("skipOwners", true));
+            awaitPhase("Protected");
+            federation.request("move", "'type': 'Relocate', 'target': 'lon'");
+
+            assertThat(awaitEnd("move").reason()).isEqualTo("Completed");
+            assertThat(claim.resolve("journal")).hasContent(PRECIOUS);
+            assertThat(Files.getAttribute(claim.resolve("journal"), "unix:mode"))
+                    .as("a regular file without setuid")
+                    .isEqualTo(0100755);
+        } finally {
+            holder.destroyForcibly();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aPassedTrialOutlastsARestartUntilItsSettingsChange() throws Exception {
+        federation.member("lon").createClaimDirectory(CLAIM);
+        federation.editPolicy(spec -> spec.put("skipOwners", true));
+        await().atMost(TIMEOUT)
+                .until(() -> Files.exists(store(federation, "lon").resolve("trial-passed")));
+        federation.agent("lon").close();
+        nestTooDeeply("lon");
+
+        federation.startAgent("lon");
+        Instant started = federation.now();
+        awaitStatus(
+                federation,
+                status -> status.replicas().getFirst().cutTime().orElseThrow().isAfter(started));
+        assertThat(federation.member("lon").listGroups().getFirst().status().obstacle()).isEmpty();
+
+        federation.editPolicy(spec -> spec.put("skipOwners", false));
+        assertThat(awaitPhase("Degraded")).contains("a trial restore failed");
+    }
+
+    @Test
+    @Tag("slow")
+    void aFailbackWhoseTargetBreaksAfterItsTrialGoesBackAndIsDegradedUntilTheRepair()
+            throws Exception {
+        FakeVolumeMember lon = federation.member("lon");
+        lon.createClaimDirectory(CLAIM);
+        lon.beforeMount(() -> {
+            if (lon.listGroups().getFirst().spec().role() == VolumeGroup.Role.Primary) {
+                nestTooDeeply("lon");
+            }
+        });
 
         federation.editSpec(
                 ReplicationTestbed.APPLICATION, spec -> spec.put("preferredMember", "lon"));
 
-        assertBackInFraWithoutLoss();
+        assertThat(awaitPhase("Degraded")).startsWith("on lon, a trial restore failed");
         assertThat(federation.events())
                 .anyMatch(event ->
                         event.startsWith(
                                 "MoveReversed: returning to fra, because lon cannot start: cannot"
                                         + " restore"));
+        DurableFileOps.deleteRecursively(journal("lon").resolveSibling("d"));
+        assertBackInFraWithoutLoss();
         assertThat(federation.status().failbackSuspended()).contains(new ClusterName("lon"));
+    }
+
+    @Test
+    @Tag("slow")
+    void aMoveWaitsForATargetWhoseAgentIsDeadWithoutStoppingTheSource() throws Exception {
+        federation.agent("lon").close();
+
+        federation.request("move", "'type': 'Relocate', 'target': 'lon'");
+
+        await().atMost(TIMEOUT)
+                .until(() ->
+                        !federation.member("lon").listGroups().getFirst().spec().trial().isEmpty());
+        assertThat(federation.member("fra").listGroups().getFirst().spec().role())
+                .isEqualTo(VolumeGroup.Role.Primary);
+        federation.startAgent("lon");
+        assertThat(awaitEnd("move").reason()).isEqualTo("Completed");
+    }
+
+    @Test
+    @Tag("slow")
+    void aMoveWhoseTargetNeverConfirmsItsEpochGoesBackByItself() {
+        federation
+                .member("lon")
+                .beforeApply(spec -> {
+                    if (spec.role() == VolumeGroup.Role.Candidate) {
+                        federation.agent("lon").close();
+                    }
+                });
+
+        federation.request("move", "'type': 'Relocate', 'target': 'lon'");
+
+        assertThat(awaitEnd("move").message())
+                .contains("did not confirm its epoch; nothing is lost");
+        awaitStatus(
+                federation,
+                status -> status.epoch().equals(new Epoch(3)) && status.recovery().isEmpty());
+        assertThat(federation.status().primary()).contains(new ClusterName("fra"));
+        assertThat(federation.status().lastRecovery()).isEmpty();
+        assertThat(journal("fra")).hasContent(PRECIOUS);
+    }
+
+    @Test
+    @Tag("slow")
+    void aRetainedCopyWithOtherClaimsIsRefusedAndTheApplicationRunsOn() {
+        deleteApplication();
+        await().atMost(TIMEOUT).until(() -> federation.retainedCopies().size() == 2);
+        federation.member("fra").createClaimDirectory("logs-orders-0");
+        federation.protect("fra", "fra");
+        federation.editSpec(
+                ReplicationTestbed.WORKLOAD,
+                spec ->
+                        spec.withArray("/volumeClaimTemplates")
+                                .addObject()
+                                .putObject("metadata")
+                                .put("name", "logs"));
+        awaitPhase("Protected");
+
+        federation.request(
+                "restore",
+                "'type': 'Restore', 'acceptDataLoss': true, 'restore': {'retainedFrom': 'orders',"
+                        + " 'asOf': '"
+                        + federation.now()
+                        + "'}");
+
+        assertThat(awaitEnd("restore").message())
+                .endsWith("has other claims than the workload; nothing was restored");
+        assertThat(federation.events()).noneMatch(event -> event.startsWith("RestoreStarted"));
+    }
+
+    @Test
+    void anUnexpectedExceptionDoesNotEndTheController() {
+        federation.breakNextList(ResourceType.PROTECTED_APPLICATIONS);
+
+        federation.request("move", "'type': 'Relocate', 'target': 'nowhere'");
+
+        assertThat(awaitEnd("move").reason()).isEqualTo("TargetNotReady");
+        federation.member("fra").beginDeletion(CLAIM);
+        awaitPhase("Degraded");
+    }
+
+    /** Makes a member's volume too deep for a restore to empty it. */
+    private void nestTooDeeply(String member) {
+        federation.member(member).createClaimDirectory(CLAIM + "/d".repeat(300));
     }
 
     @Test

@@ -116,7 +116,7 @@ class RecoveryOperationIT {
         try (var federation = new ReplicationTestbed(root, "fra", "lon");
                 var fra = new WriterPod(federation, "fra")) {
             protect(federation);
-            federation.agent("lon").close();
+            federation.cutTransfers("fra");
 
             federation.request("move", "'type': 'Relocate'");
 

@@ -17,6 +17,7 @@ import dev.portolan.model.volume.Rollback;
 import dev.portolan.model.volume.WriteGate;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.fake.ReplicationTestbed;
+import dev.portolan.replication.generation.DurableFileOps;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -160,6 +161,40 @@ class RestoreIT {
                 status -> status.epoch().equals(new Epoch(3)) && status.recovery().isEmpty());
         assertThat(journal("fra")).hasContent("bad");
         assertThat(federation.status().lastRecovery()).isEmpty();
+    }
+
+    @Test
+    void aRestoreThatFailsItsTrialLeavesTheApplicationRunning() throws Exception {
+        // The trial cannot remove this directory, and so cannot create its file.
+        Files.createDirectories(journal("fra").resolveSibling(".portolan-trial-restore/taken"));
+
+        restore("back", "'generation': " + good.generation());
+
+        assertThat(awaitEnd("back").message())
+                .startsWith("on fra, a trial restore failed: cannot delete");
+        assertThat(federation.events()).noneMatch(event -> event.startsWith("RestoreStarted"));
+        assertThat(journal("fra")).hasContent("bad");
+    }
+
+    @Test
+    void aRollbackThatKeepsFailingIsAnObstacleUntilItSucceeds() throws Exception {
+        var broken = new AtomicBoolean(true);
+        federation
+                .member("fra")
+                .beforeMount(() -> {
+                    if (isInStage(Rollback.Stage.Apply) && broken.getAndSet(false)) {
+                        federation.member("fra").createClaimDirectory(CLAIM + "/d".repeat(300));
+                    }
+                });
+
+        restore("back", "'generation': " + good.generation());
+
+        await().atMost(TIMEOUT)
+                .until(() -> federation.operation("back").reason().equals("RestoreFailed"));
+        assertThat(federation.operation("back").message()).contains("256 levels", "fail over");
+        DurableFileOps.deleteRecursively(journal("fra").resolveSibling("d"));
+        assertThat(awaitEnd("back").reason()).isEqualTo("Completed");
+        assertThat(journal("fra")).hasContent("good");
     }
 
     @Test

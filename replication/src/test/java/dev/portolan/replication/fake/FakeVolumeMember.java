@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** A fake member cluster with VolumeGroup objects in memory and a directory for each claim. */
@@ -39,6 +40,7 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
     private volatile boolean hanging;
     private volatile boolean mounts = true;
     private volatile Runnable beforeMount = () -> {};
+    private volatile Consumer<VolumeGroup.Spec> beforeApply = _ -> {};
     private Term highestTerm = new Term(0);
 
     public FakeVolumeMember(Path claimsRoot) {
@@ -61,6 +63,11 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
     /** Runs an action whenever the agent looks up a claim's directory, on the agent's thread. */
     public void beforeMount(Runnable action) {
         beforeMount = action;
+    }
+
+    /** Runs an action before the control cluster's spec is stored, on the controller's thread. */
+    public void beforeApply(Consumer<VolumeGroup.Spec> action) {
+        beforeApply = action;
     }
 
     /** Leaves all claims unmounted, as if no pod could be scheduled. */
@@ -102,7 +109,14 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
     }
 
     /** Applies a spec, or returns empty if the leader's term is stale, as real members do. */
-    synchronized Optional<Document> apply(Document object, Term term) {
+    Optional<Document> apply(Document object, Term term) {
+        if (object.kind().equals(VolumeGroup.KIND)) {
+            beforeApply.accept(VolumeGroup.read(object).spec());
+        }
+        return store(object, term);
+    }
+
+    private synchronized Optional<Document> store(Document object, Term term) {
         if (term.compareTo(highestTerm) < 0) {
             return Optional.empty();
         }

@@ -164,6 +164,18 @@ public final class ReplicationTestbed implements AutoCloseable {
         setReady(name, false);
     }
 
+    /** Keeps a member's agent from reaching its peers. Its API server stays reachable. */
+    public void cutTransfers(String name) {
+        network(name).setIsolated(true);
+    }
+
+    /**
+     * Makes the control cluster's next list of a type throw an exception that no caller expects.
+     */
+    public void breakNextList(ResourceType type) {
+        store.breakNextList(type);
+    }
+
     public void heal(String name) {
         member(name).setReachable(true);
         network(name).setIsolated(false);

@@ -13,14 +13,22 @@ import dev.portolan.model.resource.WatchListener;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** An in-memory store for tests. Supports one write per transaction, and no watches or history. */
 public final class SingleWriteStore implements ResourceStore {
     private final TreeMap<ResourceKey, StoredObject> objects = new TreeMap<>();
+    private final Set<ResourceType> brokenLists = new HashSet<>();
     private Revision revision = Revision.ZERO;
+
+    /** Makes the next list of a type throw an exception that no caller expects. */
+    synchronized void breakNextList(ResourceType type) {
+        brokenLists.add(type);
+    }
 
     @Override
     public synchronized Revision revision() {
@@ -35,6 +43,9 @@ public final class SingleWriteStore implements ResourceStore {
     @Override
     public synchronized ResourceList list(
             ResourceType type, Namespace namespace, ReadConsistency level) {
+        if (brokenLists.remove(type)) {
+            throw new IllegalStateException("a bug in listing " + type);
+        }
         return new ResourceList(
                 revision,
                 objects.values().stream()

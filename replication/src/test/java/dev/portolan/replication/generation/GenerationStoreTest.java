@@ -151,7 +151,7 @@ class GenerationStoreTest {
 
     @Test
     void oneNamespaceCannotFillTheDiskOfAnother() throws IOException {
-        var budget = StoreBudget.of(64 * MIB, used -> 5 * MIB / 2 - used);
+        var budget = StoreBudget.of(64 * MIB, used -> 13 * MIB / 5 - used);
         GenerationStore greedy =
                 GenerationStore.open(
                         GroupName.parse("bank/db/data"), directory.resolve("greedy"), budget);
@@ -161,8 +161,8 @@ class GenerationStoreTest {
         }
         assertThatThrownBy(() -> commitRandom(greedy, 3, MIB))
                 .hasMessageContaining(
-                        "the snapshots of namespace bank use 2 MiB on this node, which is its share"
-                            + " of the disk");
+                        "the snapshots of namespace bank use 3 MiB on this node, which is its share"
+                                + " of the disk");
         commitRandom(modest, 4, MIB / 4);
 
         greedy.retain(new Retention(1, 0, 0));

@@ -54,6 +54,10 @@ final class FakeNode implements NodeApi, AutoCloseable {
         return new NodeClaimMounts(this, files, new LocalPods(this, files));
     }
 
+    NodeClaimMounts trialMounts() {
+        return new NodeClaimMounts(this, files, LocalPods.ofTrials(this, files));
+    }
+
     /** Adds a pod whose UID is its name, and that has no processes yet. */
     void addPod(String name, boolean gated, String... claims) {
         pods.add(

@@ -244,6 +244,18 @@ class NodePodFenceIT {
     }
 
     @Test
+    void theGroupSeesNeitherATrialsPodNorItsMounts() throws Exception {
+        bindDataTo("{\"claimRef\": {\"uid\": \"own\"}, \"hostPath\": {\"path\": \"/data\"}}");
+        node.addPod("portolan-trial-1", /* gated= */ false, "data", "spare");
+        node.startGate("portolan-trial-1");
+
+        assertThat(fence.inspect(new GroupClaims(DATA.name(), List.of("spare"))))
+                .isEqualTo(new PodFence.Pods(false, true, false, false, ""));
+        assertThat(node.mounts().directory(SHOP, "data")).isEmpty();
+        assertThat(node.trialMounts().directory(SHOP, "data")).contains(Path.of("/data"));
+    }
+
+    @Test
     void aHugePodTakesLittleOfTheCache() {
         Document pod =
                 Document.parse(

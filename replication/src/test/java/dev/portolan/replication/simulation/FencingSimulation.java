@@ -8,6 +8,7 @@ import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.replication.agent.SimulatedAgent;
+import dev.portolan.replication.recovery.GrantCause;
 import dev.portolan.replication.simulation.SimulatedAgentFleet.Link;
 
 import java.util.List;
@@ -76,6 +77,7 @@ public final class FencingSimulation implements SimulatedAgent.Environment {
     private final SimulatedLeaders leaders;
     private final WriteHistory history;
     private boolean faultsEnabled = true;
+    private boolean brokeTarget;
 
     private FencingSimulation(long seed) {
         random = new SplittableRandom(seed);
@@ -96,10 +98,16 @@ public final class FencingSimulation implements SimulatedAgent.Environment {
         return new FencingSimulation(seed).runSchedule();
     }
 
-    /** Like {@link #run}, while an operator also deletes claims and breaks the members' storage. */
+    /**
+     * Like {@link #run}, while an operator also deletes claims, breaks the members' storage, and
+     * kills the agent of a move's target.
+     */
     public static Outcome runWithMistakes(long seed) {
         var simulation = new FencingSimulation(seed);
         simulation.schedule(3_000, simulation::makeMistake);
+        if (simulation.random.nextInt(4) == 0) {
+            simulation.every(300, simulation::breakTargetOfFailback);
+        }
         return simulation.runSchedule();
     }
 
@@ -135,6 +143,37 @@ public final class FencingSimulation implements SimulatedAgent.Environment {
             schedule(random.nextInt(15_000), () -> agent.setRestoresFail(false));
         }
         schedule(1_000 + random.nextInt(8_000), this::makeMistake);
+    }
+
+    private void breakTargetOfFailback() {
+        SimulatedAgent target = members.agent(PREFERRED);
+        boolean unconfirmed =
+                control.grant()
+                        .filter(grant ->
+                                GrantCause.fromReason(grant.reason()) == GrantCause.FAILBACK)
+                        .flatMap(grant ->
+                                target.volumeGroup()
+                                        .filter(group ->
+                                                group.status().epochSeen().compareTo(grant.epoch())
+                                                        < 0))
+                        .isPresent();
+        // Most failbacks come after the faults. The damage ends around the time of the reversal.
+        if (!unconfirmed || brokeTarget) {
+            return;
+        }
+        brokeTarget = true;
+        if (random.nextBoolean()) {
+            target.pause(true);
+        } else {
+            target.setRestoresFail(true);
+        }
+        schedule(
+                random.nextInt(7_000),
+                () -> {
+                    target.setRestoresFail(false);
+                    target.restart();
+                    target.resume();
+                });
     }
 
     private void runWithFaults() {

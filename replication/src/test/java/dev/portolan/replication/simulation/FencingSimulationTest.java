@@ -41,7 +41,8 @@ class FencingSimulationTest {
         }
         assertThat(reasons)
                 .anyMatch(reason -> reason.startsWith("rollback:"))
-                .anyMatch(reason -> reason.contains("was reversed"));
+                .anyMatch(reason -> reason.contains("was reversed; nothing is lost"))
+                .anyMatch(reason -> reason.contains("did not confirm its epoch"));
     }
 
     /** This schedule aborts a move, which leaves the primary with its volumes and no generation. */

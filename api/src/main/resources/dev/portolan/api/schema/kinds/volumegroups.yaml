@@ -79,6 +79,7 @@ spec:
                     stage: {type: string, enum: [Prepare, Apply, Keep, Send], description: "The primary verifies the generation, and then replaces its volumes with it. A secondary keeps it, or sends it to the primary."}
                     source: {$ref: dev.portolan.RestoreSource, description: "The holder from which the primary receives the generation, if it lacks it."}
                     generation: {type: integer, format: int64, minimum: 0, description: The snapshot's number.}
+                trial: {type: string, description: A token that asks for a trial restore before a planned move or a Restore.}
                 mover:
                   type: object
                   description: The settings for storing and sending generations, from the ReplicationPolicy.
@@ -183,8 +184,14 @@ spec:
                   description: A lasting problem with this member's volumes.
                   required: [reason]
                   properties:
-                    reason: {type: string, enum: [ClaimDeleted, VolumeEmpty, VolumeReplaced, SnapshotFailed, RestoreFailed], description: "The kind of problem. With VolumeEmpty and VolumeReplaced, a claim is bound to another volume than the one that was written."}
+                    reason: {type: string, enum: [ClaimDeleted, VolumeEmpty, VolumeReplaced, SnapshotFailed, RestoreFailed, TrialFailed], description: "The kind of problem. With VolumeEmpty and VolumeReplaced, a claim is bound to another volume than the one that was written."}
                     message: {type: string, description: The claim or the step that failed.}
+                trial:
+                  type: object
+                  description: The result of the latest trial restore.
+                  properties:
+                    token: {type: string, description: The spec.trial that it answers.}
+                    failure: {type: string, description: The reason why a restore would fail. Empty if the trial passed or was inconclusive.}
                 generationEpoch: {type: integer, format: int64, minimum: 0, description: The epoch in which the latest snapshot was taken.}
                 stepDown:
                   type: object

@@ -1,0 +1,55 @@
+package dev.portolan.replication.recovery;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.view.ApplicationView;
+import dev.portolan.replication.view.ApplicationView.GroupView;
+
+import java.util.Optional;
+
+/**
+ * Asks for a trial restore before an application is stopped: on the target of a planned move, and
+ * on the primary for a Restore. The answer also proves that the member's agent is alive. Pure.
+ */
+public final class TrialRequest {
+    private TrialRequest() {}
+
+    /**
+     * Returns the token for a member's spec, which differs for each operation; empty for no trial.
+     */
+    static String tokenFor(ApplicationView view, Grant grant, ClusterName member) {
+        boolean asked =
+                member.equals(grant.primary())
+                        ? RollbackDecider.pendingPoint(view, grant).isPresent()
+                        : RequestedMove.of(view)
+                                .filter(move -> move.isPlanned() && move.target().equals(member))
+                                .isPresent();
+        if (!asked) {
+            return "";
+        }
+        return view.runningOperation()
+                .map(operation ->
+                        operation.name() + " of " + operation.status().startTime().orElseThrow())
+                .orElse("failback from epoch " + grant.epoch());
+    }
+
+    /** Returns a member's answer to the current request, once it has given one. */
+    public static Optional<VolumeGroup.TrialResult> answer(
+            ApplicationView view, GroupView group, ClusterName member) {
+        return group.grant()
+                .map(grant -> tokenFor(view, grant, member))
+                .filter(token -> !token.isEmpty())
+                .flatMap(token ->
+                        Optional.ofNullable(group.volumeGroups().get(member))
+                                .map(volumeGroup -> volumeGroup.status().trial())
+                                .filter(result -> result.token().equals(token)));
+    }
+
+    /** Returns true if a member has answered the current request, and found no failure. */
+    static boolean hasPassed(GroupState state, ClusterName member) {
+        return answer(state.context().view(), state.group(), member)
+                .filter(result -> result.failure().isEmpty())
+                .isPresent();
+    }
+}
