@@ -26,6 +26,9 @@ and AgentChartIT checks that both give the same objects.
   {{- with first ((lookup "portolan.dev/v1alpha1" "VolumeGroup" "" "").items | default list) }}
     {{- fail (printf "volumes is false, but this cluster holds the protected volumes of %s/%s, whose pods stop without the volume agent: set volumes=true, or first move the protected applications and their copies away" .metadata.namespace .metadata.name) }}
   {{- end }}
+  {{- with first ((lookup "portolan.dev/v1alpha1" "RetainedCopy" "" "").items | default list) }}
+    {{- fail (printf "volumes is false, but this cluster holds the retained snapshots of %s, which nothing deletes without the volume agent: set volumes=true, or first run `portolan dr purge`" .status.group) }}
+  {{- end }}
 {{- end }}
 apiVersion: v1
 kind: ConfigMap

@@ -131,6 +131,13 @@ public final class WriteAuthorizer {
                     key,
                     "only Portolan and cluster administrators write this kind");
         }
+        if (VolumeGroup.isLeaseKey(key)) {
+            rbacAuthorizer.require(
+                    caller,
+                    AccessRequest.Resource.EVERYTHING,
+                    key,
+                    "this name is reserved for the fencing of protected volumes");
+        }
         if (RolloutSnapshot.isKey(key)) {
             rbacAuthorizer.require(
                     caller,

@@ -18,6 +18,7 @@ public final class BuiltInAdmissionChecks {
                 new QuotaGrowthCheck(),
                 new VolumeLeaseConflictCheck(),
                 new RecoveryCheck(),
+                new ProtectedWorkloadCheck(),
                 new RolloutCheck(),
                 new PropagationAnnotationCheck(),
                 new PolicyTargetWarnings((apiVersion, kind) ->

@@ -9,13 +9,14 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOrder;
 
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
  * An admission check for disaster recovery. The spec of a RecoveryOperation is immutable, because
  * it was authorized once. The dependencies of ProtectedApplications have no cycle, which would
- * otherwise be found only during an outage. They name no custom workload and no bare Pod, whose
- * pods Portolan cannot fence.
+ * otherwise be found only during an outage. They name a StatefulSet or a Deployment, because
+ * Portolan cannot fence or move the pods of other kinds.
  */
 final class RecoveryCheck implements AdmissionCheck {
     @Override
@@ -32,8 +33,7 @@ final class RecoveryCheck implements AdmissionCheck {
             return Review.denied(
                     StatusCause.invalid(
                             "spec.workload",
-                            "a custom workload or a bare Pod cannot be protected; name a"
-                                    + " StatefulSet or a Deployment"));
+                            "this kind cannot be protected; name a StatefulSet or a Deployment"));
         }
         return input.hasType(ResourceType.PROTECTED_APPLICATIONS)
                         && input.object().has("spec", "dependsOn")
@@ -44,8 +44,9 @@ final class RecoveryCheck implements AdmissionCheck {
     /** Ignores an unchanged reference, so that a stored application can still be finalized. */
     private static boolean namesUnfenceableKind(Input input) {
         JsonNode workload = input.object().at("spec", "workload");
-        return (ResourceType.groupOf(workload.path("apiVersion").asText()).contains(".")
-                        || workload.path("kind").asText().equals("Pod"))
+        return !(ResourceType.groupOf(workload.path("apiVersion").asText()).equals("apps")
+                        && Set.of("StatefulSet", "Deployment")
+                                .contains(workload.path("kind").asText()))
                 && input.oldObject()
                         .filter(old -> old.at("spec", "workload").equals(workload))
                         .isEmpty();

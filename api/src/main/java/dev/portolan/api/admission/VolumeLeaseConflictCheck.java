@@ -3,7 +3,6 @@ package dev.portolan.api.admission;
 import dev.portolan.api.kube.protocol.StatusCause;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
-import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.ProtectedApplication;
@@ -17,8 +16,8 @@ import java.util.stream.Stream;
 /**
  * An admission check that denies a ProtectedApplication that would share a Lease with another. Each
  * group of an application's replicated volumes has a Lease, which names the member cluster that may
- * write them. The Lease name joins namespace, application and group with hyphens, so {@code
- * shop/eu-db} could otherwise fence the volumes of {@code shop-eu/db}.
+ * write them. The names of the Lease and of the VolumeGroups join application and group with a
+ * hyphen, so {@code eu-db/data} would share them with {@code eu/db-data} of the same namespace.
  */
 final class VolumeLeaseConflictCheck implements AdmissionCheck {
     @Override
@@ -33,11 +32,9 @@ final class VolumeLeaseConflictCheck implements AdmissionCheck {
                 .forEach(newLeases::remove);
         return input
                 .objectLister()
-                .list(ResourceType.PROTECTED_APPLICATIONS, Namespace.NONE)
+                .list(ResourceType.PROTECTED_APPLICATIONS, input.object().namespace())
                 .stream()
-                .filter(other ->
-                        !other.name().equals(input.object().name())
-                                || !other.namespace().equals(input.object().namespace()))
+                .filter(other -> !other.name().equals(input.object().name()))
                 .flatMap(VolumeLeaseConflictCheck::leaseKeys)
                 .filter(newLeases::contains)
                 .findFirst()

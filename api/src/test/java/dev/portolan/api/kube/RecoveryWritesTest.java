@@ -17,6 +17,16 @@ final class RecoveryWritesTest {
     private static final String BINDINGS = RBAC + "namespaces/default/rolebindings";
     private static final String PORTOLAN_API = "/apis/portolan.dev/v1alpha1/namespaces/default/";
 
+    private static final String APPLICATIONS = PORTOLAN_API + "protectedapplications";
+    private static final String SETS = "/apis/apps/v1/namespaces/default/statefulsets";
+    private static final String LEASES =
+            "/apis/coordination.k8s.io/v1/namespaces/portolan-system/leases";
+    private static final String SET =
+            """
+            {'metadata':{'name':'db'},'spec':{'selector':{'matchLabels':{'app':'db'}},'template':{'metadata':{'labels':{'app':'db'}},
+             'spec':{'containers':[{'name':'db','image':'db'}]}}}}
+            """;
+
     private final InProcessApiClient api = new InProcessApiClient().withDefaultRoles();
 
     @Test
@@ -132,6 +142,147 @@ final class RecoveryWritesTest {
 
         api.expect(201, "root", "POST", BINDINGS, binding("edda", "edit"));
         api.expect(200, "edda", "PATCH", applications + "/db", hooks);
+    }
+
+    @Test
+    void aProtectedWorkloadCannotGetPodsThatWouldNeverStart() {
+        protect("{'primary':'fra'}");
+        String shared =
+                "{'spec':{'template':{'spec':{'volumes':[{'name':'data','persistentVolumeClaim':{'claimName':'data'}}]}}}}";
+        String autoscalers = "/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers";
+        String autoscaler =
+                "{'metadata':{'name':'db'},'spec':{'maxReplicas':%d,'scaleTargetRef':{'apiVersion':'apps/v1','kind':'StatefulSet','name':'db'}}}";
+
+        scale(200, 32);
+        assertThat(scale(422, 33)).contains("at most 32 pods");
+        api.expect(422, "root", "POST", autoscalers, autoscaler.formatted(33));
+        api.expect(201, "root", "POST", autoscalers, autoscaler.formatted(32));
+
+        api.expect(422, "root", "PATCH", SETS + "/db", shared);
+        scale(200, 1);
+        api.expect(200, "root", "PATCH", SETS + "/db", shared);
+        assertThat(scale(422, 2)).contains("share the claim data");
+
+        api.expect(
+                200,
+                "root",
+                "PATCH",
+                APPLICATIONS + "/db",
+                "{'spec':{'groups':[{'name':'own','pvcSelector':{'matchLabels':{'app':'db'}}}]}}");
+        scale(200, 3);
+        api.expect(200, "root", "PATCH", APPLICATIONS + "/db", "{'spec':{'groups':null}}");
+        scale(200, 2);
+    }
+
+    @Test
+    void mirroredStorageRefusesWhenScaledDeleteAndNewPodsDuringAMove() {
+        String policies = "/apis/portolan.dev/v1alpha1/replicationpolicies";
+        String policy =
+                "{'metadata':{'name':'mirrored'},'spec':{'csiAddons':{'members':['fra','lon'],'volumeReplicationClass':'rbd'}}}";
+        String whenScaled = "{'spec':{'persistentVolumeClaimRetentionPolicy':{'whenScaled':'%s'}}}";
+        String usePolicy = "{'spec':{'policyRef':'%s'}}";
+        protect("{}");
+        api.expect(200, "root", "PATCH", SETS + "/db", whenScaled.formatted("Delete"));
+        api.expect(200, "root", "PATCH", APPLICATIONS + "/db", usePolicy.formatted("mirrored"));
+
+        api.expect(422, "root", "POST", policies, policy);
+        api.expect(200, "root", "PATCH", APPLICATIONS + "/db", usePolicy.formatted("other"));
+        api.expect(201, "root", "POST", policies, policy);
+        api.expect(422, "root", "PATCH", APPLICATIONS + "/db", usePolicy.formatted("mirrored"));
+        api.expect(200, "root", "PATCH", SETS + "/db", whenScaled.formatted("Retain"));
+        api.expect(200, "root", "PATCH", APPLICATIONS + "/db", usePolicy.formatted("mirrored"));
+        api.expect(422, "root", "PATCH", SETS + "/db", whenScaled.formatted("Delete"));
+
+        api.expect(
+                201,
+                "root",
+                "POST",
+                "/api/v1/namespaces",
+                "{'metadata':{'name':'portolan-system'}}");
+        api.expect(
+                201, "root", "POST", LEASES, "{'metadata':{'name':'volume-default.db-default.1'}}");
+        api.expect(
+                200,
+                "root",
+                "PATCH",
+                APPLICATIONS + "/db/status",
+                "{'status':{'recovery':{'type':'Relocate','from':'fra','to':'lon','startTime':'2026-01-01T00:00:00Z'}}}");
+        scale(200, 2);
+        assertThat(scale(422, 3)).contains("scale up after the move");
+    }
+
+    @Test
+    void onlyAStatefulSetOrDeploymentCanBeProtected() {
+        api.expect(
+                422,
+                "root",
+                "POST",
+                APPLICATIONS,
+                application("db").replace("StatefulSet", "DaemonSet"));
+    }
+
+    @Test
+    void onlyAnAdministratorWritesTheLeaseOfAVolume() {
+        api.expect(
+                201,
+                "root",
+                "POST",
+                "/api/v1/namespaces",
+                "{'metadata':{'name':'portolan-system'}}");
+        api.expect(201, "root", "POST", RBAC + "clusterrolebindings", binding("edda", "edit"));
+        String lease = "{'metadata':{'name':'volume-default.db-default'}}";
+
+        api.expect(201, "edda", "POST", LEASES, "{'metadata':{'name':'controller'}}");
+        api.expect(403, "edda", "POST", LEASES, lease);
+        api.expect(201, "root", "POST", LEASES, lease);
+        api.expect(
+                403,
+                "edda",
+                "PATCH",
+                LEASES + "/volume-default.db-default",
+                "{'spec':{'holderIdentity':'lon'}}");
+        api.expect(403, "edda", "DELETE", LEASES + "/volume-default.db-default", "");
+    }
+
+    @Test
+    void deletingAMemberWarnsOfTheDataThatItHolds() {
+        String members = "/apis/portolan.dev/v1alpha1/memberclusters";
+        protect("{'primary':'fra','replicas':[{'member':'lon','verified':true}]}");
+        for (String member : List.of("fra", "lon", "ams")) {
+            api.expect(
+                    201,
+                    "root",
+                    "POST",
+                    members,
+                    "{'metadata':{'name':'%s'},'spec':{'endpoint':'https://%s'}}"
+                            .formatted(member, member));
+        }
+
+        assertThat(api.delete(members + "/ams", "").warnings()).isEmpty();
+        assertThat(api.delete(members + "/lon", "").warnings())
+                .singleElement()
+                .asString()
+                .contains("lon holds the only replica of default/db");
+        assertThat(api.delete(members + "/fra", "").warnings())
+                .singleElement()
+                .asString()
+                .contains("fra holds the primary of default/db");
+    }
+
+    private void protect(String status) {
+        api.expect(201, "root", "POST", SETS, SET);
+        api.expect(201, "root", "POST", APPLICATIONS, application("db"));
+        api.expect(200, "root", "PATCH", APPLICATIONS + "/db/status", "{'status':" + status + "}");
+    }
+
+    private String scale(int expected, int replicas) {
+        return api.expect(
+                        expected,
+                        "root",
+                        "PATCH",
+                        SETS + "/db/scale",
+                        "{'spec':{'replicas':" + replicas + "}}")
+                .text("message");
     }
 
     private static String failover(String name, String fields) {

@@ -11,6 +11,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.VolumeGroup;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -214,7 +216,7 @@ final class TenantWritesTest {
                 "root",
                 "POST",
                 "/apis/coordination.k8s.io/v1/namespaces/portolan-system/leases",
-                "{'metadata':{'name':'volume-default-db-default'},'spec':{'holderIdentity':'fra'}}");
+                "{'metadata':{'name':'volume-default.db-default'},'spec':{'holderIdentity':'fra'}}");
         api.expect(200, "edda", "PATCH", db, "{'spec':{'policyRef':'other'}}");
         api.expect(200, "edda", "DELETE", db, "");
         api.expect(403, "edda", "POST", applications, application("db"));
@@ -277,23 +279,29 @@ final class TenantWritesTest {
     }
 
     @Test
-    void anApplicationCannotShareTheLeaseOfAnotherNamespace() {
+    void anApplicationCannotShareTheLeaseOfAnother() {
+        String applications = PORTOLAN_API + "protectedapplications";
         api.expect(201, "root", "POST", "/api/v1/namespaces", "{'metadata':{'name':'default-eu'}}");
         api.expect(
                 201,
                 "root",
                 "POST",
-                PORTOLAN_API.replace("default", "default-eu") + "protectedapplications",
+                applications.replace("default", "default-eu"),
                 application("db"));
+        api.expect(201, "edda", "POST", applications, application("eu-db"));
+        api.expect(201, "edda", "POST", applications, application("eu"));
+
+        assertThat(VolumeGroup.leaseKey(GroupName.parse("default/eu-db/default")))
+                .isNotEqualTo(VolumeGroup.leaseKey(GroupName.parse("default-eu/db/default")));
         assertThat(
                         api.expect(
                                         422,
                                         "edda",
-                                        "POST",
-                                        PORTOLAN_API + "protectedapplications",
-                                        application("eu-db"))
+                                        "PATCH",
+                                        applications + "/eu",
+                                        "{'spec':{'groups':[{'name':'db-default'}]}}")
                                 .text("message"))
-                .contains("volume-default-eu-db-default");
+                .contains("volume-default.eu-db-default");
     }
 
     /**

@@ -145,6 +145,18 @@ final class LabFederation implements AutoCloseable {
         return runLabScript(command);
     }
 
+    void installVolumeAgents() {
+        inEachMember(member -> join(member, "--volumes").success());
+    }
+
+    /**
+     * Removes the volume agents with all their copies, because other tests expect members without
+     * them.
+     */
+    void removeVolumeAgents() {
+        inEachMember(member -> join(member, "--volumes=false", "--destroy-copies").success());
+    }
+
     /** Runs an action for all members at once, and waits for it. */
     static void inEachMember(Consumer<String> action) {
         MEMBERS.stream()

@@ -54,9 +54,10 @@ final class ProtectedPostgres implements AutoCloseable {
         String image =
                 CommandResult.run(List.of(LabFederation.ROOT + "/scripts/postgres-image"), "")
                         .success();
+        federation.installVolumeAgents();
         LabFederation.inEachMember(member -> {
             federation.lab("load", member, image);
-            federation.join(member, "--volumes").success();
+
             federation.member(member).run("create", "namespace", namespace.name());
             eventually(() ->
                     namespace
@@ -280,14 +281,12 @@ final class ProtectedPostgres implements AutoCloseable {
                 assertThat(namespace.inMembers("get", "volumegroups", "-o", "name")).isEmpty());
     }
 
-    /**
-     * Removes the database and the volume agents, because other tests expect members without them.
-     */
+    /** Removes the database and the volume agents. */
     @Override
     public void close() {
         unprotect();
         namespace.delete();
         federation.control().run("delete", "replicationpolicy/ten-seconds", "--ignore-not-found");
-        LabFederation.inEachMember(member -> federation.join(member, "--volumes=false").success());
+        federation.removeVolumeAgents();
     }
 }

@@ -36,7 +36,7 @@ class VolumeClaimsIT {
 
     @BeforeAll
     void installAgents() {
-        LabFederation.inEachMember(member -> federation.join(member, "--volumes").success());
+        federation.installVolumeAgents();
         federation
                 .control()
                 .apply(
@@ -56,7 +56,7 @@ class VolumeClaimsIT {
     void remove() {
         namespace.delete();
         federation.control().run("delete", "replicationpolicy/claims");
-        LabFederation.inEachMember(member -> federation.join(member, "--volumes=false").success());
+        federation.removeVolumeAgents();
         federation.awaitHealthy();
     }
 

@@ -73,7 +73,7 @@ class VolumeMistakesIT {
 
     @BeforeAll
     void installAgents() {
-        LabFederation.inEachMember(member -> federation.join(member, "--volumes").success());
+        federation.installVolumeAgents();
         federation
                 .control()
                 .apply(
@@ -88,7 +88,16 @@ class VolumeMistakesIT {
     @AfterAll
     void removeAgents() {
         federation.control().run("delete", "replicationpolicy/mistakes");
-        LabFederation.inEachMember(member -> federation.join(member, "--volumes=false").success());
+        try {
+            assertThat(federation.join("gamma", "--volumes=false").err())
+                    .contains("gamma holds:", "--destroy-copies");
+        } finally {
+            federation.removeVolumeAgents();
+        }
+        for (String member : LabFederation.MEMBERS) {
+            assertThat(federation.lab("exec", member, "ls", "-A", "/var/lib/portolan-volumes"))
+                    .isEmpty();
+        }
         federation.awaitHealthy();
     }
 

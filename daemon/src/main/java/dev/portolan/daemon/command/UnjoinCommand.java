@@ -49,6 +49,13 @@ public final class UnjoinCommand implements Callable<Integer> {
     private boolean force;
 
     @Option(
+            names = "--destroy-copies",
+            description =
+                    "Deletes the member's replicas, retained snapshots and unreplicated writes of"
+                            + " protected volumes. This cannot be undone.")
+    private boolean destroyCopies;
+
+    @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
             description = "The time to wait for workloads to move (default: ${DEFAULT-VALUE}).")
@@ -65,6 +72,7 @@ public final class UnjoinCommand implements Callable<Integer> {
                                     Optional.ofNullable(admin),
                                     orphan,
                                     force,
+                                    destroyCopies,
                                     output::progress)
                             .run(
                                     () ->

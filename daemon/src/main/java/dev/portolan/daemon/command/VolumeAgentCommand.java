@@ -26,6 +26,7 @@ import dev.portolan.replication.node.LocalPods;
 import dev.portolan.replication.node.NodeClaimMounts;
 import dev.portolan.replication.node.NodeFiles;
 import dev.portolan.replication.node.NodePodFence;
+import dev.portolan.replication.node.OrphanedGates;
 import dev.portolan.replication.node.Watchdog;
 
 import io.fabric8.kubernetes.client.Config;
@@ -108,6 +109,13 @@ public final class VolumeAgentCommand implements Callable<Integer> {
             description = "The kubelet's root directory on the node (default: ${DEFAULT-VALUE}).")
     private String kubeletDirectory = "/var/lib/kubelet";
 
+    @Option(
+            names = "--purge",
+            description =
+                    "Deletes all copies on the node, and then idles. `portolan unjoin"
+                            + " --destroy-copies` uses it.")
+    private boolean purge;
+
     @Mixin private LogFormatOption logFormat;
 
     @Override
@@ -120,6 +128,11 @@ public final class VolumeAgentCommand implements Callable<Integer> {
         }
         try (var lifecycle = new ComponentLifecycle()) {
             Files.deleteIfExists(STARTED_FILE);
+            if (purge) {
+                VolumeAgent.purge(DATA_DIRECTORY);
+                Files.writeString(STARTED_FILE, "");
+                Thread.currentThread().join(); // A DaemonSet restarts a pod that exits.
+            }
             Supplier<VolumeAgent> starter = prepare(lifecycle);
             while (true) {
                 VolumeAgent agent = starter.get();
@@ -176,6 +189,11 @@ public final class VolumeAgentCommand implements Callable<Integer> {
                     lifecycle.add(
                             "agent", VolumeAgent.start(member, ports, DATA_DIRECTORY, options));
             agent.serveDrills(drills, ports, options);
+            agent.repeat(
+                    "orphaned-gates",
+                    new OrphanedGates(api, System::nanoTime)::poll,
+                    ports,
+                    options);
             return agent;
         };
     }

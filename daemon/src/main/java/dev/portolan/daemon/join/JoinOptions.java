@@ -112,6 +112,13 @@ public final class JoinOptions {
     Optional<Boolean> volumes = Optional.empty();
 
     @Option(
+            names = VolumeAgentRemoval.FLAG,
+            description =
+                    "With --volumes=false, deletes the member's replicas, retained snapshots and"
+                            + " unreplicated writes. This cannot be undone.")
+    boolean destroyCopies;
+
+    @Option(
             names = "--adopt",
             description =
                     "Takes over the cluster and its objects from a federation whose control cluster"

@@ -64,6 +64,9 @@ final class JoinPlanner {
                         .filter(member -> member.name().equals(name))
                         .findFirst();
         checkIdentity();
+        if (options.destroyCopies && !removesVolumeAgent()) {
+            throw new ClientException(VolumeAgentRemoval.FLAG + " needs --volumes=false");
+        }
     }
 
     /**

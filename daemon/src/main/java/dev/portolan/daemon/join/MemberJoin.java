@@ -39,6 +39,7 @@ public final class MemberJoin {
     private final JoinPlanner planner;
     private final MemberInstallation installation;
     private final Document member;
+    private final boolean destroyCopies;
 
     /**
      * Reads both clusters and plans the join, without changing anything.
@@ -52,6 +53,7 @@ public final class MemberJoin {
             JoinOptions options) {
         this.registry = registry;
         this.cluster = cluster;
+        destroyCopies = options.destroyCopies;
 
         String clusterId =
                 ClusterIdentities.readClusterId(cluster.connection())
@@ -130,15 +132,16 @@ public final class MemberJoin {
                                 abbreviate("zones"),
                                 abbreviate("networks")));
         if (planner.removesVolumeAgent()) {
-            registry.requireNoPrimary(installation.member());
+            var removal =
+                    new VolumeAgentRemoval(
+                            installation.member(), registry, destroyCopies, progress);
+            removal.check(Optional.of(cluster), /* stopPrimaries= */ false);
+            removal.purge(cluster);
             MemberManifests.volumeAgent()
                     .reversed()
                     .forEach(object -> cluster.delete(ClusterClient.keyOf(object)));
             cluster.delete(VolumeCertificates.MEMBER_SECRET);
-            progress.accept(
-                    "removed the volume agent. Snapshots that were not purged (`portolan dr purge`)"
-                        + " stay in /var/lib/portolan-volumes on the nodes, until you delete that"
-                        + " directory");
+            progress.accept("removed the volume agent");
         }
         if (planner.revokesEarlierTokens()) {
             cluster.delete(

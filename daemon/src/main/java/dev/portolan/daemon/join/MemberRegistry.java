@@ -2,6 +2,7 @@ package dev.portolan.daemon.join;
 
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.ControlClient;
+import dev.portolan.daemon.recovery.RecoveryClient;
 import dev.portolan.members.connect.MemberAccess;
 import dev.portolan.members.connect.SecretData;
 import dev.portolan.members.pull.JoinToken;
@@ -12,7 +13,6 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.volume.ProtectedApplication;
 
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -38,22 +38,8 @@ public final class MemberRegistry {
                 .toList();
     }
 
-    /**
-     * Fails if a member runs protected workloads, whose pods are killed when its volume agent goes.
-     */
-    void requireNoPrimary(ClusterName member) {
-        List<String> applications =
-                control.list(path(ResourceType.PROTECTED_APPLICATIONS, Namespace.NONE, "")).stream()
-                        .map(ProtectedApplication::read)
-                        .filter(application ->
-                                application.status().workloadMember().equals(Optional.of(member)))
-                        .map(application -> application.namespace() + "/" + application.name())
-                        .toList();
-        if (!applications.isEmpty()) {
-            throw new ClientException(
-                    "%s is the primary of %s; first move them with `portolan dr`, or delete the ProtectedApplications. Nothing was changed."
-                            .formatted(member, String.join(", ", applications)));
-        }
+    RecoveryClient recovery() {
+        return new RecoveryClient(control);
     }
 
     public Optional<MemberCluster> find(ClusterName name) {

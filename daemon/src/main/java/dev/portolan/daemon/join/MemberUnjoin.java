@@ -18,6 +18,7 @@ import java.util.function.Consumer;
  *     stay
  * @param orphan true to keep the propagated objects running
  * @param force true to delete them without waiting for replacements
+ * @param destroyCopies true to delete the member's copies of protected volumes
  */
 public record MemberUnjoin(
         ClusterName name,
@@ -25,6 +26,7 @@ public record MemberUnjoin(
         Optional<ClusterClient> admin,
         boolean orphan,
         boolean force,
+        boolean destroyCopies,
         Consumer<String> progress) {
     /** Moves a member's workloads elsewhere, or throws {@link ClientException}. */
     @FunctionalInterface
@@ -50,14 +52,13 @@ public record MemberUnjoin(
             return true; // The same cluster is also registered under another name, and its objects
             // belong to that member.
         }
-        if (!force) {
-            registry.requireNoPrimary(name);
-        }
+
         Optional<ClusterClient> stored =
                 member.filter(found -> admin.isEmpty() && found.isReady()).flatMap(registry::open);
         try {
             Optional<ClusterClient> cluster =
                     admin.or(() -> stored).filter(client -> verifyIdentity(client, member));
+            volumes().check(cluster, force);
             beforeChanges.run();
             if (member.isPresent() && !orphan && !force) {
                 evacuate(member.get(), cluster.isPresent(), evacuation);
@@ -68,6 +69,10 @@ public record MemberUnjoin(
         } finally {
             stored.ifPresent(ClusterClient::close);
         }
+    }
+
+    private VolumeAgentRemoval volumes() {
+        return new VolumeAgentRemoval(name, registry, destroyCopies, progress);
     }
 
     /** Skips the drain only if neither the control cluster nor this machine reaches the member. */
@@ -131,7 +136,8 @@ public record MemberUnjoin(
                 " To finish, run:\n  portolan unjoin "
                         + name
                         + " --member-kubeconfig FILE"
-                        + (orphan ? " --orphan" : "");
+                        + (orphan ? " --orphan" : "")
+                        + (destroyCopies ? " " + VolumeAgentRemoval.FLAG : "");
         if (cluster.isEmpty()) {
             progress.accept(
                     "The cluster was not cleaned up, so its agent and any workloads still run"
@@ -141,14 +147,15 @@ public record MemberUnjoin(
         }
         var cleanup = new MemberCleanup(cluster.get(), registry.federationUid(), progress);
         if (admin.isPresent()) {
+            volumes().purge(cluster.get());
             cleanup.revokeAccess();
             cleanup.releaseObjects(orphan);
             cleanup.uninstall();
         } else {
             cleanup.releaseObjects(orphan);
             progress.accept(
-                    "Removing the agent, the RBAC rules and the change to CoreDNS needs your"
-                            + " credentials."
+                    "Removing the agents with their copies of volumes, the RBAC rules and the"
+                            + " change to CoreDNS needs your credentials."
                             + finishHint);
         }
     }

@@ -209,6 +209,19 @@ class DrCommandIT {
                             "loses all writes acknowledged after " + point.time(),
                             "Completed: restore on " + away);
 
+            assertThat(leave(federation, 1, "unjoin", away))
+                    .contains(away + " is the primary of shop/cart, shop/db");
+            assertThat(leave(federation, 1, "unjoin", home, "--force"))
+                    .contains(
+                            "the only replica of shop/db",
+                            "--destroy-copies",
+                            "Nothing was changed");
+            assertThat(leave(federation, 1, "drain", away))
+                    .contains("cannot leave", "statefulset/db");
+            assertThat(federation.placement(SHOP, "db-statefulset").orElseThrow().spec().clusters())
+                    .singleElement()
+                    .matches(share -> share.cluster().value().equals(away));
+
             String namespace = "/api/v1/namespaces/shop";
             ControlClient.require(federation.client().send("DELETE", namespace, "", ""), "delete");
             await().atMost(TIMEOUT).until(() -> federation.client().find(namespace).isEmpty());
@@ -221,6 +234,12 @@ class DrCommandIT {
             assertThat(dr(federation, 0, "retained").out())
                     .contains("shop/cart")
                     .doesNotContain("shop/db");
+
+            assertThat(leave(federation, 1, "unjoin", home))
+                    .contains("the retained snapshots of shop/cart");
+            assertThat(leave(federation, 0, "unjoin", home, "--destroy-copies"))
+                    .containsSubsequence(
+                            "shop/cart", "has left", "--member-kubeconfig FILE --destroy-copies");
         }
     }
 
@@ -257,6 +276,16 @@ class DrCommandIT {
 
     private static ProtectedApplication.Status status(TestFederation federation, String name) {
         return new RecoveryClient(federation.client()).application(SHOP, name).status();
+    }
+
+    /** Runs a command that takes work off a member, and returns all of its output. */
+    private static String leave(TestFederation federation, int exitCode, String... arguments) {
+        List<String> line = new ArrayList<>(List.of(arguments));
+        line.add("--kubeconfig=" + federation.kubeconfig());
+        line.add("--grpc-port=" + federation.nodes().getFirst().grpc().port());
+        CommandResult result = CliFixture.run(line.toArray(String[]::new));
+        assertThat(result.exitCode()).as("%s", result).isEqualTo(exitCode);
+        return result.out() + result.err();
     }
 
     private static CommandResult dr(TestFederation federation, int exitCode, String... arguments) {

@@ -1,5 +1,6 @@
 package dev.portolan.model.placement;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 
 import dev.portolan.model.cluster.ClusterName;
@@ -34,6 +35,9 @@ public record PlacementVerdict(
     /** The {@code refusedBy} of a cluster that the policy's author may not use. */
     public static final String NOT_PERMITTED = "permission";
 
+    /** The {@code refusedBy} of a cluster with a taint that the policy does not tolerate. */
+    public static final String TAINTED = "taint";
+
     /** The {@code refusedBy} of a cluster for which an override fails. */
     public static final String OVERRIDE_FAILS = "overrides";
 
@@ -41,6 +45,15 @@ public record PlacementVerdict(
         scores = Json.listOrEmpty(scores);
         refusedBy = refusedBy == null ? "" : refusedBy;
         reason = reason == null ? "" : MessageText.abbreviate(reason);
+    }
+
+    /**
+     * Returns true if an administrator keeps the workload from the cluster, by a taint or through
+     * RBAC.
+     */
+    @JsonIgnore
+    public boolean isBarred() {
+        return refusedBy.equals(NOT_PERMITTED) || refusedBy.equals(TAINTED);
     }
 
     /** Returns the verdict with its assigned replicas withdrawn. */

@@ -26,7 +26,9 @@ import java.util.function.Predicate;
 public record ProtectedApplication(Namespace namespace, String name, Spec spec, Status status) {
     public static final String KIND = "ProtectedApplication";
 
-    /** Bounds the load: each group costs one request to every member in every reconciliation. */
+    /**
+     * Bounds the load: each group costs one request to each of its members in every reconciliation.
+     */
     private static final int MAX_GROUPS = 16;
 
     /** Bounds the instances of the groups, of which each pod of a StatefulSet has its own. */
@@ -308,7 +310,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                 : "no ready member holds a complete copy";
     }
 
-    /** Returns the key of the workload, whose plural is its kind with an s. */
+    /** Returns the key of the workload. Admission allows only StatefulSets and Deployments. */
     public ResourceKey workloadKey() {
         Target workload = spec.workload();
         var type =

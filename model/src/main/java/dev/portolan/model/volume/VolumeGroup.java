@@ -28,6 +28,7 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
     /** The kind as {@code MemberCluster.status.apis} lists it. */
     public static final String API = ResourceType.PORTOLAN_GROUP + "/v1alpha1/" + KIND;
 
+    private static final String LEASE_PREFIX = "volume-";
     private static final Pattern CLAIM_NAME = Pattern.compile("[a-z0-9][a-z0-9.-]{0,252}");
 
     public enum Role {
@@ -330,13 +331,21 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
 
     /**
      * Returns the key of the Lease in the control cluster that records the group's lease terms:
-     * {@code portolan-system/volume-NAMESPACE-APPLICATION-GROUP}.
+     * {@code portolan-system/volume-NAMESPACE.APPLICATION-GROUP}. The name of a namespace has no
+     * dot, so namespaces never share a Lease.
      */
     public static ResourceKey leaseKey(GroupName group) {
         return new ResourceKey(
                 ResourceType.LEASES,
                 Namespace.SYSTEM,
-                "volume-" + group.namespace() + "-" + group.application() + "-" + group.group());
+                LEASE_PREFIX + group.namespace() + "." + objectName(group));
+    }
+
+    /** Returns true for a key that {@link #leaseKey} may return. */
+    public static boolean isLeaseKey(ResourceKey key) {
+        return key.type().equals(ResourceType.LEASES)
+                && key.namespace().equals(Namespace.SYSTEM)
+                && key.name().startsWith(LEASE_PREFIX);
     }
 
     /**

@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.WriteGate;
 import dev.portolan.replication.ReplicationException;
+import dev.portolan.replication.generation.DurableFileOps;
 import dev.portolan.replication.generation.GenerationStore;
 import dev.portolan.replication.lease.WitnessServer;
 import dev.portolan.replication.mover.GenerationReceiver;
@@ -14,6 +15,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Deque;
@@ -21,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Replicates and fences volumes on one node of a member cluster. Each VolumeGroup object makes the
@@ -193,9 +196,29 @@ public final class VolumeAgent implements AutoCloseable {
         var restorer =
                 new DrillRestorer(api, ports.directories(), hostedStores, ports.clock().wall());
         dataStops.push(restorer::close);
+        repeat("drills", restorer::poll, ports, options);
+    }
+
+    /** Runs a task at the poll interval, until the agent is closed or hands over to a successor. */
+    public void repeat(String name, Runnable task, AgentPorts ports, VolumeAgentOptions options) {
         var loops = new AgentLoops("volume-agent", ports.pauseBarrier(), options.pollInterval());
         dataStops.push(loops::close);
-        loops.every("drills", options.pollInterval(), restorer::poll);
+        loops.every(name, options.pollInterval(), task);
+    }
+
+    /** Waits until no agent uses a data directory, and then durably deletes everything in it. */
+    public static void purge(Path dataDirectory) throws IOException, InterruptedException {
+        try (var locks = new AgentLocks(dataDirectory)) {
+            locks.acquire(AgentLocks.Lock.DATA);
+            locks.acquire(AgentLocks.Lock.LEASES);
+            try (Stream<Path> entries = Files.list(dataDirectory)) {
+                for (Path entry : entries.toList()) {
+                    DurableFileOps.deleteRecursively(entry);
+                }
+            }
+            DurableFileOps.sync(dataDirectory);
+        }
+        LOG.info("event=node-purged folder={}", dataDirectory);
     }
 
     /** Returns the gate that every write of a simulated pod must pass. */

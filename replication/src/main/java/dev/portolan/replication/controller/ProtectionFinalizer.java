@@ -24,7 +24,6 @@ import dev.portolan.model.volume.EpochStore;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.ProtectedApplication;
-import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.lifecycle.ReleaseCheck;
 import dev.portolan.replication.lifecycle.StaleVolumeCheck;
 import dev.portolan.replication.recovery.GrantCause;
@@ -195,8 +194,9 @@ final class ProtectionFinalizer {
 
     private void deleteObjects(GroupView group, Term term) {
         deleteVolumeGroups(group, term);
-        store.get(VolumeGroup.leaseKey(group.name()), ReadConsistency.LOCAL)
-                .ifPresent(this::delete);
+        group.lease()
+                .ifPresent(lease ->
+                        store.write(new Write.Delete(lease.lease().key(), Optional.empty())));
     }
 
     private boolean releaseGrant(Grant grant, String cause, Term term) {

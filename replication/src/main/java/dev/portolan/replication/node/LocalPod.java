@@ -26,15 +26,31 @@ record LocalPod(
      */
     private static final String STARTS_WITH_GATE = "startsWithGate";
 
+    /** The most claims that the cache keeps of one pod. No protected workload has more. */
+    private static final int MAX_CLAIMS = 256;
+
+    private static final int MAX_NAME_LENGTH = 253;
+
+    /** Stands for the claims of a pod that has more: it counts as using all of its namespace. */
+    private static final String ANY_CLAIM = "*";
+
+
     static boolean usesAny(Document pod, Namespace namespace, List<String> claims) {
         return pod.namespace().equals(namespace)
                 && pod.items("spec", "volumes").stream()
                         .map(volume -> volume.at("/persistentVolumeClaim/claimName").asText())
-                        .anyMatch(claims::contains);
+                        .anyMatch(claim -> claim.equals(ANY_CLAIM) || claims.contains(claim));
     }
 
     static Optional<Document> reduce(Document pod) {
-        List<String> claims = pod.at("spec", "volumes").findValuesAsText("claimName");
+        // Kubernetes does not validate a claimName, but no claim can have a longer one.
+        List<String> named =
+                pod.at("spec", "volumes").findValuesAsText("claimName").stream()
+                        .filter(claim ->
+                                claim.length() <= MAX_NAME_LENGTH && !claim.equals(ANY_CLAIM))
+                        .distinct()
+                        .toList();
+        List<String> claims = named.size() > MAX_CLAIMS ? List.of(ANY_CLAIM) : named;
         if (claims.isEmpty()
                 || List.of("Succeeded", "Failed").contains(pod.text("status", "phase"))) {
             return Optional.empty();
@@ -53,13 +69,11 @@ record LocalPod(
                                             .asText()
                                             .equals(GateContainer.NAME));
                     root.withObject("/status").retain("initContainerStatuses");
-                    claims.stream()
-                            .distinct()
-                            .forEach(claim ->
-                                    root.withArray("/spec/volumes")
-                                            .addObject()
-                                            .putObject("persistentVolumeClaim")
-                                            .put("claimName", claim));
+                    claims.forEach(claim ->
+                            root.withArray("/spec/volumes")
+                                    .addObject()
+                                    .putObject("persistentVolumeClaim")
+                                    .put("claimName", claim));
                     for (String list :
                             List.of("/spec/initContainers", "/status/initContainerStatuses")) {
                         root.withArray(list)

@@ -10,6 +10,9 @@ import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.VolumeGroupStatus;
+
+import dev.portolan.model.volume.VolumeGroup;
+
 import dev.portolan.replication.recovery.GrantCause;
 import dev.portolan.replication.recovery.GroupDecision;
 import dev.portolan.replication.recovery.MoveReversal;
@@ -177,7 +180,13 @@ public final class RecoveryRecorder {
                         .orElse(context.now().wall());
         Instant snapshotTime =
                 Optional.ofNullable(group.volumeGroups().get(raise.primary()))
-                        .flatMap(replica -> replica.status().cutTime())
+                        .map(VolumeGroup::status)
+                        .flatMap(copy ->
+                                copy.retained().points().stream()
+                                        .filter(held -> held.generation().equals(raise.floor()))
+                                        .map(RestorePoint::time)
+                                        .findFirst()
+                                        .or(copy::cutTime))
                         .orElse(Instant.EPOCH);
         Epoch replicaEpoch =
                 Optional.ofNullable(group.volumeGroups().get(raise.primary()))

@@ -7,6 +7,7 @@ import dev.portolan.model.cluster.MemberStorageClass;
 import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.volume.ReplicationPolicy;
+import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
 import dev.portolan.replication.ReplicationOptions;
 
@@ -81,8 +82,9 @@ public final class ReplicationPlanner {
                 members.values().stream()
                         .filter(member -> !member.name().equals(input.primary()))
                         .sorted(
-                                Comparator.comparingInt(
-                                                (MemberCluster member) -> rank(input, member))
+                                Comparator.comparing(
+                                                (MemberCluster member) -> isBarred(input, member))
+                                        .thenComparingInt(member -> rank(input, member))
                                         .thenComparingDouble(member ->
                                                 latency.between(input.primary(), member.name())
                                                         .orElse(Double.MAX_VALUE))
@@ -123,6 +125,15 @@ public final class ReplicationPlanner {
         return new Selection(replicas, shortfall);
     }
 
+    /**
+     * A replica on a drained or forbidden member cannot take over, so it stays only for want of
+     * another.
+     */
+    private static boolean isBarred(Input input, MemberCluster member) {
+        return input.verdicts().stream()
+                .anyMatch(verdict -> verdict.isBarred() && verdict.cluster().equals(member.name()));
+    }
+
     private static int rank(Input input, MemberCluster member) {
         int index = input.current().indexOf(member.name());
         return index < 0 ? Integer.MAX_VALUE : index;
@@ -151,6 +162,9 @@ public final class ReplicationPlanner {
         boolean isCurrentReplica = input.current().contains(member.name());
         if (!member.isReady() && !(isCurrentReplica && isWithinGracePeriod(member, now))) {
             return Optional.of("is not ready");
+        }
+        if (member.lacksApi(VolumeGroup.API)) {
+            return Optional.of("has no volume agent");
         }
         Optional<String> missingClass = missingStorageClass(input.policy(), member, input.claims());
         if (missingClass.isPresent() && !isCurrentReplica) {

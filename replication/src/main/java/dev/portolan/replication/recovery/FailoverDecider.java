@@ -4,8 +4,10 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.ReplicationPolicy;
+import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.view.ApplicationView.GroupView;
@@ -110,7 +112,17 @@ final class FailoverDecider {
                                                         " at most "
                                                                 + formatSeconds(maxLag)
                                                                 + " behind")
-                                                .orElse("")));
+                                                .orElse("")
+                                        + barriers(state)));
+    }
+
+    private static String barriers(GroupState state) {
+        return state.group().volumeGroups().keySet().stream()
+                .sorted()
+                .flatMap(member -> state.context().view().barrierTo(member).stream())
+                .map(reason -> " and may run the workload; " + reason)
+                .findFirst()
+                .orElse("");
     }
 
     private static GroupDecision failOver(GroupState state, Candidate candidate, String cause) {
@@ -118,16 +130,19 @@ final class FailoverDecider {
     }
 
     private static GroupDecision raiseEpoch(GroupState state, Candidate candidate, String cause) {
+        Optional<RestorePoint> earlier =
+                RollbackDecider.pointBeforeRestore(state, candidate.member());
+        Generation floor =
+                earlier.map(RestorePoint::generation).orElse(candidate.status().generation());
         String reason =
                 GrantCause.FAILOVER.formatReason(
                         cause
                                 + "; "
                                 + candidate.member()
                                 + " resumes from generation "
-                                + candidate.status().generation()
-                                + candidate
-                                        .status()
-                                        .cutTime()
+                                + floor
+                                + earlier.map(RestorePoint::time)
+                                        .or(candidate.status()::cutTime)
                                         .map(time ->
                                                 "; "
                                                         + Recovery.describeOpenLoss(
@@ -135,7 +150,7 @@ final class FailoverDecider {
                                         .orElse(""));
         return state.raiseEpoch(
                 candidate.member(),
-                candidate.status().generation(),
+                floor,
                 reason,
                 ProtectionPhase.FailingOver,
                 new ReplicationEffect.RecordEvent(Severity.Warning, "FailoverStarted", reason));
@@ -152,6 +167,7 @@ final class FailoverDecider {
                 .map(Candidate::new)
                 .filter(candidate -> !candidate.member().equals(state.grant().primary()))
                 .filter(candidate -> context.view().isReady(candidate.member()))
+                .filter(candidate -> context.view().barrierTo(candidate.member()).isEmpty())
                 .filter(candidate ->
                         groupsToMove(context, candidate.member())
                                 .allMatch(group ->

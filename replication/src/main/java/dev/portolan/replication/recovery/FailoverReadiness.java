@@ -57,6 +57,7 @@ final class FailoverReadiness {
                                     .orElse(""));
         }
         return reportOf(state, replica)
+                .or(() -> context.view().barrierTo(replica))
                 .or(() ->
                         Optional.ofNullable(context.view().members().get(replica))
                                 .flatMap(member ->

@@ -175,7 +175,8 @@ public final class FallbackDecider {
                 now.minus(state.timers().grantedSince().orElse(now)).compareTo(CONFIRMATION_TIMEOUT)
                         < 0;
         return state.group().volumeGroups().entrySet().stream()
-                .filter(copy -> view.isReady(copy.getKey()))
+                .filter(copy ->
+                        view.isReady(copy.getKey()) && view.barrierTo(copy.getKey()).isEmpty())
                 // The other groups stay where they are, and an application cannot span members.
                 .filter(copy -> view.groups().size() == 1 || copy.getKey().equals(grant.primary()))
                 .filter(copy -> {

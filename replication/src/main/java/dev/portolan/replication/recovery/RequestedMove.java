@@ -24,6 +24,7 @@ public record RequestedMove(
             return application
                     .spec()
                     .preferredMember()
+                    .filter(member -> view.barrierTo(member).isEmpty())
                     .filter(member ->
                             !application.status().failbackSuspended().equals(Optional.of(member)))
                     .map(member ->

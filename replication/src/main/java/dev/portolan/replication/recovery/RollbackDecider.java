@@ -15,7 +15,9 @@ import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -89,7 +91,9 @@ public final class RollbackDecider {
                                             Optional.empty()));
             // A failover that is decided now must find its generation, whatever arrives later.
             return send.or(() ->
-                    granted.filter(_ -> !status.generationEpoch().equals(grant.epoch()))
+                    granted.filter(_ ->
+                                    !status.generationEpoch().equals(grant.epoch())
+                                            || isIncompleteOn(view, grant, member))
                             .map(_ ->
                                     new Rollback(
                                             Rollback.Stage.Keep, grant.floor(), Optional.empty())));
@@ -155,7 +159,10 @@ public final class RollbackDecider {
                         || waited.compareTo(REPLICA_TIMEOUT) >= 0
                         || pendingGroups(state)
                                 .allMatch(RollbackDecider::hasSentFinalGeneration))) {
-            String reason = RollbackGrant.reason(point.get());
+            String reason =
+                    stopTime(state.context().view())
+                            .map(time -> RollbackGrant.reason(point.get(), time))
+                            .orElseGet(() -> RollbackGrant.reason(point.get()));
             return Optional.of(
                     state.raiseEpoch(
                             state.grant().primary(),
@@ -183,6 +190,60 @@ public final class RollbackDecider {
                                                 ? " is sending its final generation"
                                                 : " is stopping the application"))
                         .prependEffects(effects));
+    }
+
+    /**
+     * Returns the time of the latest final snapshot of several groups, the same for each of their
+     * grants.
+     */
+    private static Optional<Instant> stopTime(ApplicationView view) {
+        if (view.groups().size() == 1) {
+            return Optional.empty();
+        }
+        return view.groups().stream()
+                .flatMap(group ->
+                        group
+                                .grant()
+                                .flatMap(grant ->
+                                        pendingPoint(view, grant).isPresent()
+                                                ? group.primaryStatus()
+                                                        .flatMap(VolumeGroupStatus::cutTime)
+                                                : RollbackGrant.stopTimeOf(grant.reason()))
+                                .stream())
+                .max(Comparator.naturalOrder());
+    }
+
+    /**
+     * Returns true if a grant is part of a Restore of several groups, and a replica lacks the
+     * restored content of at least one.
+     */
+    private static boolean isIncompleteOn(ApplicationView view, Grant grant, ClusterName replica) {
+        return RollbackGrant.stopTimeOf(grant.reason())
+                .filter(stopped ->
+                        view.groups().stream()
+                                .flatMap(group ->
+                                        Stream.ofNullable(group.volumeGroups().get(replica)))
+                                .flatMap(copy -> copy.status().cutTime().stream())
+                                .anyMatch(time -> !time.isAfter(stopped)))
+                .isPresent();
+    }
+
+    /**
+     * Returns the snapshot before a Restore, from which a failover must start because another group
+     * has only such snapshots on the replica. Empty if the newest one will do, or no earlier one is
+     * left.
+     */
+    static Optional<RestorePoint> pointBeforeRestore(GroupState state, ClusterName replica) {
+        Grant grant = state.grant();
+        return state.volumeGroupOn(replica)
+                .map(VolumeGroup::status)
+                .filter(copy ->
+                        copy.generationEpoch().equals(grant.epoch())
+                                && isIncompleteOn(state.context().view(), grant, replica))
+                .flatMap(copy ->
+                        copy.retained().points().stream()
+                                .filter(point -> point.generation().compareTo(grant.floor()) <= 0)
+                                .findFirst());
     }
 
     /** Returns the final snapshot or, since a lost volume gets none, the newest one. */

@@ -19,7 +19,7 @@ public final class RollbackGrant {
     private static final Pattern REASON =
             Pattern.compile(
                     "(?:restore: )?rollback: to generation (\\d+) of (\\S+)(?: from (\\S+), group"
-                            + " (\\S+?)(?:, copy (\\S+))?)?");
+                            + " (\\S+?)(?:, copy (\\S+))?)?(?:; all groups stopped by (\\S+))?");
 
     private RollbackGrant() {}
 
@@ -30,6 +30,26 @@ public final class RollbackGrant {
                         + " of "
                         + point.time()
                         + point.source().map(RollbackGrant::describe).orElse(""));
+    }
+
+    /**
+     * Returns the reason for one of several groups that are rolled back together.
+     *
+     * @param stopped the time of the latest of their final snapshots
+     */
+    static String reason(RestorePoint point, Instant stopped) {
+        return reason(point) + "; all groups stopped by " + stopped;
+    }
+
+    /**
+     * Returns the time that separates the snapshots before a Restore of several groups from those
+     * after it.
+     */
+    static Optional<Instant> stopTimeOf(String reason) {
+        return Optional.of(REASON.matcher(reason))
+                .filter(Matcher::matches)
+                .map(matcher -> matcher.group(6))
+                .map(Instant::parse);
     }
 
     private static String describe(RestorePoint.Source source) {

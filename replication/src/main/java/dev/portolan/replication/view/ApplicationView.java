@@ -272,6 +272,21 @@ public record ApplicationView(
         return groups.stream().flatMap(group -> group.obstacleOn(member).stream()).findFirst();
     }
 
+    /**
+     * Returns the reason why the workload must not move to a member by itself: the member is
+     * drained or tainted, or the policy's author may no longer use it. A move that has begun goes
+     * on.
+     */
+    public Optional<String> barrierTo(ClusterName member) {
+        if (isGrantedTo(member) || application.status().primary().equals(Optional.of(member))) {
+            return Optional.empty();
+        }
+        return verdicts.stream()
+                .filter(verdict -> verdict.cluster().equals(member) && verdict.isBarred())
+                .map(PlacementVerdict::reason)
+                .findFirst();
+    }
+
     public boolean isReady(ClusterName member) {
         MemberCluster cluster = members.get(member);
         return cluster != null && cluster.isReady();

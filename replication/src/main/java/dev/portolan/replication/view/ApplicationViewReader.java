@@ -37,10 +37,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -102,14 +104,16 @@ public final class ApplicationViewReader {
                         workload,
                         claim -> claim(application.namespace(), claim),
                         group -> isProtected(application, group));
-        List<GroupView> groups = readGroups(layout.claims().keySet(), layout, clusters);
-        List<GroupView> surplus = readGroups(layout.surplus(), layout, clusters);
+
         List<RecoveryOperation> operations =
                 unfinishedOperations(application.namespace()).stream()
                         .filter(operation ->
                                 operation.spec().application().equals(application.name()))
                         .filter(operation -> !operation.isDrill())
                         .toList();
+        Set<ClusterName> involved = involvedIn(application, operations);
+        List<GroupView> groups = readGroups(layout.claims().keySet(), layout, clusters, involved);
+        List<GroupView> surplus = readGroups(layout.surplus(), layout, clusters, involved);
         var view =
                 new ApplicationView(
                         application,
@@ -130,7 +134,7 @@ public final class ApplicationViewReader {
 
     /** Every group of a Protected application has a Lease, which spares it a read of the log. */
     private boolean isProtected(ProtectedApplication application, GroupName group) {
-        return get(VolumeGroup.leaseKey(group)).isPresent()
+        return leaseOf(group).isPresent()
                 || (!application.status().phase().equals("Protected")
                         && epochs.current(group).filter(grant -> !grant.isReleased()).isPresent());
     }
@@ -141,12 +145,17 @@ public final class ApplicationViewReader {
     private List<GroupView> readGroups(
             Collection<GroupName> names,
             VolumeGroupLayout layout,
-            Map<ClusterName, MemberCluster> clusters)
+            Map<ClusterName, MemberCluster> clusters,
+            Set<ClusterName> involved)
             throws InterruptedException {
         List<Callable<GroupView>> reads = new ArrayList<>();
         for (GroupName name : names) {
-            reads.add(
-                    () -> readGroup(name, layout.claims().getOrDefault(name, List.of()), clusters));
+            reads.add(() ->
+                    readGroup(
+                            name,
+                            layout.claims().getOrDefault(name, List.of()),
+                            clusters,
+                            involved));
         }
         List<GroupView> groups = new ArrayList<>();
         for (Future<GroupView> read : executor.invokeAll(reads)) {
@@ -245,28 +254,39 @@ public final class ApplicationViewReader {
 
     /**
      * Reads the state of one volume group. Ready members are queried once the group has a grant,
-     * the log entry that names its writer. After a restore from backup, all members are queried
-     * until a lease exists again, because any of them may know of a newer grant.
+     * the log entry that names its writer. Under a lease, those that have no part in the group and
+     * lately had no object are left out; to the deciders they are unreachable, which is always
+     * safe. After a restore from backup, all members are queried until a lease exists again,
+     * because any of them may know of a newer grant.
      */
     private GroupView readGroup(
-            GroupName name, List<ClaimStorage> claims, Map<ClusterName, MemberCluster> clusters)
+            GroupName name,
+            List<ClaimStorage> claims,
+            Map<ClusterName, MemberCluster> clusters,
+            Set<ClusterName> involved)
             throws InterruptedException {
 
-        Optional<ObservedLease> lease =
-                get(VolumeGroup.leaseKey(name))
-                        .flatMap(stored ->
-                                parse(stored, VolumeLease::read)
-                                        .map(parsed ->
-                                                new ObservedLease(parsed, stored.revision())));
+        Optional<ObservedLease> lease = leaseOf(name);
         Optional<Grant> grantWithoutLease =
                 lease.isEmpty() ? epochs.current(name) : Optional.empty();
         boolean queryAllMembers = grantWithoutLease.filter(Grant::isRestored).isPresent();
+        Set<ClusterName> skipped = new HashSet<>();
+        if (lease.isPresent()) {
+            skipped.addAll(fetcher.recentlyWithoutObject(name));
+            skipped.removeAll(involved);
+            skipped.remove(lease.get().lease().holder());
+            for (VolumeLease.Entry entry : lease.get().lease().entries()) {
+                skipped.remove(entry.terms().primary());
+                entry.terms().witnesses().forEach(witness -> skipped.remove(witness.member()));
+            }
+        }
         List<ClusterName> queried =
                 lease.isEmpty() && grantWithoutLease.isEmpty()
                         ? List.of()
                         : clusters.values().stream()
                                 .filter(member -> queryAllMembers || member.isReady())
                                 .map(MemberCluster::name)
+                                .filter(member -> !skipped.contains(member))
                                 .toList();
         VolumeGroupFetcher.Responses responses =
                 fetcher.fetch(name, queried, lease.map(observed -> observed.lease().holder()));
@@ -278,6 +298,33 @@ public final class ApplicationViewReader {
                         : epochs.current(name);
         return new GroupView(
                 name, claims, grant, lease, responses.reachable(), responses.volumeGroups());
+    }
+
+    /**
+     * Returns a group's Lease. One that records another group counts as absent, so every decision
+     * that needs it fails to create it, and has no effect.
+     */
+    private Optional<ObservedLease> leaseOf(GroupName group) {
+        return get(VolumeGroup.leaseKey(group))
+                .flatMap(stored ->
+                        parse(stored, VolumeLease::read)
+                                .filter(lease -> lease.group().equals(group))
+                                .map(lease -> new ObservedLease(lease, stored.revision())));
+    }
+
+    /**
+     * Returns the members that have or may get a part in an application, whatever they last
+     * answered.
+     */
+    private static Set<ClusterName> involvedIn(
+            ProtectedApplication application, List<RecoveryOperation> operations) {
+        Set<ClusterName> members = new HashSet<>();
+        application.status().replicas().forEach(replica -> members.add(replica.member()));
+        application.spec().preferredMember().ifPresent(members::add);
+        for (RecoveryOperation operation : operations) {
+            operation.status().target().or(operation.spec()::target).ifPresent(members::add);
+        }
+        return members;
     }
 
     public static ResourceKey volumeGroupKey(GroupName name) {

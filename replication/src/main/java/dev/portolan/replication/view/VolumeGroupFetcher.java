@@ -1,8 +1,11 @@
 package dev.portolan.replication.view;
 
+import com.google.common.collect.Sets;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
@@ -37,10 +40,14 @@ import java.util.concurrent.TimeoutException;
 final class VolumeGroupFetcher {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeGroupFetcher.class);
 
+    /** The time for which a member's answer that it has no object is remembered. */
+    private static final Duration ABSENCE_TTL = Duration.ofSeconds(30);
+
     private final MemberPort members;
     private final ExecutorService executor;
     private final long timeoutNanos;
     private final Map<GroupName, Round> previousRounds = new ConcurrentHashMap<>();
+    private final Map<GroupName, Absence> absences = new ConcurrentHashMap<>();
     private volatile long lastEvictionNanos = System.nanoTime();
 
     /**
@@ -49,6 +56,9 @@ final class VolumeGroupFetcher {
      * @param reachable the members that responded, with or without an object
      */
     record Responses(Set<ClusterName> reachable, Map<ClusterName, VolumeGroup> volumeGroups) {}
+
+    /** The members that have answered without an object since a moment. */
+    private record Absence(Set<ClusterName> members, long sinceNanos) {}
 
     private record Request(Future<Optional<VolumeGroup>> response, long startNanos) {}
 
@@ -59,6 +69,14 @@ final class VolumeGroupFetcher {
         this.members = members;
         this.executor = executor;
         timeoutNanos = timeout.toNanos();
+    }
+
+    /**
+     * Returns the members whose last answer, within {@link #ABSENCE_TTL}, was that they have no
+     * object.
+     */
+    Set<ClusterName> recentlyWithoutObject(GroupName group) {
+        return Optional.ofNullable(absences.get(group)).map(Absence::members).orElse(Set.of());
     }
 
     Responses fetch(GroupName group, List<ClusterName> queried, Optional<ClusterName> primary)
@@ -83,7 +101,7 @@ final class VolumeGroupFetcher {
                                                             member,
                                                             ApplicationViewReader.volumeGroupKey(
                                                                     group))
-                                                    .map(VolumeGroup::read)),
+                                                    .map(object -> read(group, object))),
                                     startNanos));
         }
         var responses = new Responses(new HashSet<>(), new HashMap<>());
@@ -113,10 +131,28 @@ final class VolumeGroupFetcher {
                 LOG.debug("event=member-slow member={} group={}", member, group);
             }
         }
+        Absence known = absences.getOrDefault(group, new Absence(Set.of(), startNanos));
+        Set<ClusterName> absent = new HashSet<>(known.members());
+        queried.forEach(absent::remove);
+        absent.addAll(Sets.difference(responses.reachable(), responses.volumeGroups().keySet()));
+        absences.put(group, new Absence(absent, known.sinceNanos()));
         if (voteRequested) {
             previousRounds.put(group, new Round(responses, unfinished, System.nanoTime()));
         }
         return responses;
+    }
+
+    /**
+     * Rejects the object of another group with the same object name, so that it is never
+     * overwritten or deleted.
+     */
+    private static VolumeGroup read(GroupName group, Document object) {
+        VolumeGroup found = VolumeGroup.read(object);
+        if (!found.spec().group().equals(group.toString())) {
+            throw new DocumentException(
+                    "spec.group", "the object belongs to " + found.spec().group());
+        }
+        return found;
     }
 
     /**
@@ -160,11 +196,13 @@ final class VolumeGroupFetcher {
         }
     }
 
-    /** Forgets deleted groups, and responses from before a loss of leadership. */
+    /** Forgets deleted groups, expired absences, and responses from before a loss of leadership. */
     private void evictOldRounds(long nowNanos) {
         if (nowNanos - lastEvictionNanos > timeoutNanos) {
             lastEvictionNanos = nowNanos;
             previousRounds.values().removeIf(round -> nowNanos - round.endNanos() > timeoutNanos);
+            absences.values()
+                    .removeIf(absence -> nowNanos - absence.sinceNanos() > ABSENCE_TTL.toNanos());
         }
     }
 }

@@ -14,6 +14,7 @@ import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.agent.MemberVolumeApi;
+import dev.portolan.replication.fake.FakeVolumeMember;
 import dev.portolan.replication.fake.ReplicationTestbed;
 
 import org.junit.jupiter.api.Tag;
@@ -137,6 +138,48 @@ class SeveralPodsIT {
             for (String claim : CLAIMS) {
                 assertThat(federation.member("fra").createClaimDirectory(claim).resolve("name"))
                         .hasContent(claim);
+            }
+        }
+    }
+
+    @Test
+    void aFailoverDuringARestoreUndoesItInEveryGroup() throws Exception {
+        try (var federation = new ReplicationTestbed(root, "fra", "lon")) {
+            protectThreePods(federation);
+            federation.editPolicy(spec -> spec.withObject("/retention").put("latest", 100));
+            Instant beforeChange = federation.now();
+            FakeVolumeMember fra = federation.member("fra");
+            for (String claim : CLAIMS) {
+                Files.writeString(fra.createClaimDirectory(claim).resolve("name"), "changed");
+            }
+            // The last group is never rolled back.
+            fra.mountOnly(claim ->
+                    !claim.equals(CLAIMS.getLast())
+                            || fra.listGroups().stream()
+                                    .allMatch(group ->
+                                            !group.name().endsWith(".2")
+                                                    || group.spec().epoch().value() == 1));
+            federation.request(
+                    "back",
+                    "'type': 'Restore', 'acceptDataLoss': true, 'restore': {'asOf': '"
+                            + beforeChange
+                            + "'}");
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            federation.member("lon").listGroups().stream()
+                                            .filter(group ->
+                                                    group.status().generationEpoch().value() == 2)
+                                            .count()
+                                    == 2);
+
+            federation.isolate("fra");
+
+            TestbedProbes.awaitStatus(
+                    federation,
+                    status -> status.primary().equals(Optional.of(new ClusterName("lon"))));
+            for (String claim : CLAIMS) {
+                assertThat(federation.member("lon").createClaimDirectory(claim).resolve("name"))
+                        .hasContent("changed");
             }
         }
     }

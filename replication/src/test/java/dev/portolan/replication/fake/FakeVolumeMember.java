@@ -26,7 +26,10 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicInteger;
+
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** A fake member cluster with VolumeGroup objects in memory and a directory for each claim. */
 public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
@@ -38,7 +41,8 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
     private final Map<String, Document> retained = new ConcurrentHashMap<>();
     private volatile boolean reachable = true;
     private volatile boolean hanging;
-    private volatile boolean mounts = true;
+    private volatile Predicate<String> isMounted = _ -> true;
+    private final AtomicInteger reads = new AtomicInteger();
     private volatile Runnable beforeMount = () -> {};
     private volatile Consumer<VolumeGroup.Spec> beforeApply = _ -> {};
     private Term highestTerm = new Term(0);
@@ -72,7 +76,17 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
 
     /** Leaves all claims unmounted, as if no pod could be scheduled. */
     public void refuseMounts() {
-        mounts = false;
+        mountOnly(_ -> false);
+    }
+
+    /** Mounts only the claims whose names pass a test. */
+    public void mountOnly(Predicate<String> claims) {
+        isMounted = claims;
+    }
+
+    /** Counts the control cluster's reads of single objects. */
+    public AtomicInteger reads() {
+        return reads;
     }
 
     public boolean isReachable() {
@@ -227,7 +241,7 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
     public Optional<Path> directory(Namespace namespace, String claim) {
         beforeMount.run();
         return Optional.of(claimsRoot.resolve(claim))
-                .filter(path -> mounts && Files.isDirectory(path));
+                .filter(path -> isMounted.test(claim) && Files.isDirectory(path));
     }
 
     private void requireReachable() {

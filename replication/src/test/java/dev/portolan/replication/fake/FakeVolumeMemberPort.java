@@ -27,6 +27,7 @@ public record FakeVolumeMemberPort(Map<ClusterName, FakeVolumeMember> members)
                 throw new MemberException(member, MemberException.Reason.UNREACHABLE, "timed out");
             }
         }
+        requireReachable(member).reads().incrementAndGet();
         return requireReachable(member).get(key.name());
     }
 

@@ -37,6 +37,7 @@ import dev.portolan.replication.agent.PauseBarrier;
 import dev.portolan.replication.agent.VolumeAgent;
 import dev.portolan.replication.agent.VolumeAgentOptions;
 import dev.portolan.replication.controller.ReplicationController;
+import dev.portolan.replication.lease.VolumeLease;
 import dev.portolan.replication.mover.PeerAuthority;
 
 import java.nio.file.Path;
@@ -51,6 +52,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
@@ -76,6 +78,7 @@ public final class ReplicationTestbed implements AutoCloseable {
     private final Map<String, LoopbackAgentNetwork> networks = new HashMap<>();
     private final List<String> events = new ArrayList<>();
     private final Set<String> withoutDefaultClass = new HashSet<>();
+    private final Map<ClusterName, String> refusals = new ConcurrentHashMap<>();
     private ReplicationController controller;
 
     public ReplicationTestbed(Path root, String... names) throws Exception {
@@ -234,7 +237,7 @@ public final class ReplicationTestbed implements AutoCloseable {
                         store,
                         new FakeVolumeMemberPort(members),
                         epochs,
-                        manifest -> fitsEverywhere(),
+                        manifest -> preview(),
                         Leadership.always(new Term(term)),
                         (object, severity, reason, message) -> recordEvent(reason + ": " + message),
                         new ReplicationOptions(
@@ -248,12 +251,25 @@ public final class ReplicationTestbed implements AutoCloseable {
                         clock);
     }
 
-    private PlacementPreview.Result fitsEverywhere() {
+    /** Makes a scheduler filter reject a member. A new leader sees that at once. */
+    public void refuse(String member, String filter) {
+        refusals.put(new ClusterName(member), filter);
+    }
+
+    private PlacementPreview.Result preview() {
         PlacementRequest request =
                 WorkloadFixture.aStatefulSet("orders").requestWith(PolicyFixture.aPolicy("all"));
         List<PlacementVerdict> verdicts =
                 members.keySet().stream()
-                        .map(name -> new PlacementVerdict(name, 0, 1, 0, List.of(), "", ""))
+                        .map(name ->
+                                new PlacementVerdict(
+                                        name,
+                                        0,
+                                        1,
+                                        0,
+                                        List.of(),
+                                        refusals.getOrDefault(name, ""),
+                                        "the scheduler refuses " + name))
                         .toList();
         return new PlacementPreview.Planned(
                 new Plan(
@@ -384,6 +400,18 @@ public final class ReplicationTestbed implements AutoCloseable {
     /** Removes the record of the lease terms, without which fencing cannot be proved. */
     public void loseLease() {
         store.remove(VolumeGroup.leaseKey(GROUP));
+    }
+
+    /** Stores a Lease under the name of the application's first one. */
+    public void putLease(VolumeLease lease) {
+        store.put(VolumeGroup.leaseKey(GROUP), lease.toDocument());
+    }
+
+    public VolumeLease lease() {
+        return VolumeLease.read(
+                store.get(VolumeGroup.leaseKey(GROUP), ReadConsistency.LOCAL)
+                        .orElseThrow()
+                        .content());
     }
 
     public boolean leaseExists() {

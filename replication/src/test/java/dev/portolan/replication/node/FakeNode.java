@@ -85,6 +85,12 @@ final class FakeNode implements NodeApi, AutoCloseable {
                         }));
     }
 
+    /** Adds a pod whose status says that its gate has not let it start. */
+    void addWaitingPod(String name, String... claims) {
+        addPod(name, /* gated= */ true, claims);
+        pods.add(pods.removeLast().edit(root -> root.remove("status")));
+    }
+
     /** Starts a pod's gate, and returns once it waits for its signal. */
     Process startGate(String pod) throws IOException {
         Process gate =

@@ -28,7 +28,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Tests the fence with the real gate and watchdog. {@code VolumeFailoverIT} adds the kubelet and
@@ -268,6 +271,45 @@ class NodePodFenceIT {
         assertThat(NodeApi.reducePod(pod).orElseThrow().toJson())
                 .contains("portolan-gate", "data")
                 .hasSizeLessThan(300);
+    }
+
+    @Test
+    void aPodWithThousandsOfClaimsTakesLittleOfTheCacheAndCountsAsUnguarded() {
+        node.addPod(
+                "many",
+                /* gated= */ false,
+                IntStream.range(0, 5000).mapToObj(i -> "claim-" + i).toArray(String[]::new));
+        node.addPod("long", /* gated= */ false, "own", "x".repeat(100_000));
+
+        assertThat(node.pods().orElseThrow())
+                .hasSize(3)
+                .allSatisfy(pod -> assertThat(pod.toJson()).hasSizeLessThan(500));
+        assertThat(fence.inspect(new GroupClaims(DATA.name(), List.of("claim-4999"))).unguarded())
+                .startsWith("pod many");
+        assertThat(
+                        fence.inspect(
+                                        new GroupClaims(
+                                                GroupName.parse("bank/db/data"), List.of("data")))
+                                .present())
+                .isFalse();
+    }
+
+    @Test
+    void aPodThatWaitsAtItsGateIsReplacedOnceItsProtectionHasEnded() {
+        node.addWaitingPod("db-1", "data");
+        var nanos = new AtomicLong();
+        var gates = new OrphanedGates(node, nanos::get);
+        gates.poll();
+        nanos.addAndGet(OrphanedGates.PATIENCE.toNanos());
+        gates.poll();
+        node.groups.clear();
+        gates.poll();
+        assertThat(node.deleted).isEmpty();
+
+        nanos.addAndGet(OrphanedGates.PATIENCE.toNanos());
+        gates.poll();
+
+        assertThat(node.deleted).containsExactly("db-1");
     }
 
     @Test

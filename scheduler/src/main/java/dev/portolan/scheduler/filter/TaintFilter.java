@@ -1,6 +1,7 @@
 package dev.portolan.scheduler.filter;
 
 import dev.portolan.model.cluster.Taint;
+import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
@@ -14,7 +15,7 @@ import java.util.Optional;
 public final class TaintFilter implements ClusterFilter {
     @Override
     public String name() {
-        return "taint";
+        return PlacementVerdict.TAINTED;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.portolan.api.kube.verb;
 
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -7,24 +9,34 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.volume.MemberHoldings;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.RetainedCopy;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The warnings for a deletion that reaches the volumes of a ProtectedApplication. They never deny
  * it.
  */
 final class ProtectedDataWarnings {
+    private static final int MAX_NAMED = 10;
+
     private final ResourceStore store;
 
     ProtectedDataWarnings(ResourceStore store) {
         this.store = store;
     }
 
-    /** Returns one warning for each application that the deletion of an object affects. */
+    /** Returns one warning for each application that a deletion affects, or one for a member. */
     List<String> forDeletionOf(ResourceKey key) {
+        if (key.type().equals(ResourceType.MEMBER_CLUSTERS)) {
+            return forMember(key.name());
+        }
         boolean isNamespace = key.type().equals(ResourceType.NAMESPACES);
         if (!isNamespace
                 && !key.type().equals(ResourceType.VOLUME_CLAIMS)
@@ -37,6 +49,39 @@ final class ProtectedDataWarnings {
                 .items()
                 .stream()
                 .flatMap(application -> warning(key, application).stream())
+                .toList();
+    }
+
+    private List<String> forMember(String name) {
+        List<RetainedCopy> retained = list(ResourceType.RETAINED_COPIES, RetainedCopy::read);
+        List<ProtectedApplication> applications =
+                list(ResourceType.PROTECTED_APPLICATIONS, ProtectedApplication::read);
+
+        List<String> held =
+                MemberHoldings.of(new ClusterName(name), applications, retained, List.of())
+                        .describe();
+        if (held.isEmpty()) {
+            return List.of();
+        }
+        return List.of(
+                "%s holds %s%s. The federation loses access to that data, and the files stay on the nodes. To get it back, run `portolan join` again; to delete it, run `portolan unjoin --destroy-copies`"
+                        .formatted(
+                                name,
+                                held.stream().limit(MAX_NAMED).collect(Collectors.joining(", ")),
+                                held.size() > MAX_NAMED
+                                        ? " and " + (held.size() - MAX_NAMED) + " more"
+                                        : ""));
+    }
+
+    private <T> List<T> list(ResourceType type, Function<Document, T> reader) {
+        return store.list(type, Namespace.NONE, ReadConsistency.LOCAL).items().stream()
+                .<T>flatMap(stored -> {
+                    try {
+                        return Stream.of(reader.apply(stored.content()));
+                    } catch (DocumentException e) {
+                        return Stream.empty(); // An unreadable object must not block the deletion.
+                    }
+                })
                 .toList();
     }
 

@@ -1,0 +1,265 @@
+package dev.portolan.api.admission;
+
+import dev.portolan.api.kube.protocol.StatusCause;
+import dev.portolan.model.autoscale.ScaleTarget;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.volume.CsiAddons;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.VolumeGroup;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * An admission check that keeps a protected workload within what its protection supports. Further
+ * pods would wait at their gate for ever, and the csi-addons engine stops a workload by scaling it
+ * to zero.
+ *
+ * <p>A write is denied only for a problem that it adds, so an existing one can be resolved step by
+ * step. The scale subresource, and thus every federated autoscaler and schedule, passes this check
+ * too.
+ */
+final class ProtectedWorkloadCheck implements AdmissionCheck {
+    private static final String WHEN_SCALED =
+            "the csi-addons engine scales %s to zero for a move, so whenScaled: Delete would delete"
+                    + " its claims; use Retain";
+
+    /** An application, and its workload as it is or would be stored. */
+    private record Protection(
+            ProtectedApplication application, Document workload, ObjectLister objects) {
+        int replicas() {
+            return workload.at("spec", "replicas").asInt(1);
+        }
+
+        /**
+         * Explains why the workload cannot have so many pods. No pod has a gate before there is a
+         * primary.
+         */
+        Optional<String> excess(int pods) {
+            if (pods <= 1 || application.status().primary().isEmpty()) {
+                return Optional.empty();
+            }
+            return sharedClaim()
+                    .map(claim ->
+                            "the pods would share the claim %s, so ProtectedApplication %s allows only one; use a StatefulSet with volumeClaimTemplates"
+                                    .formatted(claim, application.name()))
+                    .or(() ->
+                            Optional.of(
+                                            "ProtectedApplication %s can protect at most %d pods"
+                                                    .formatted(
+                                                            application.name(),
+                                                            application.maxPods()))
+                                    .filter(_ -> pods > application.maxPods()));
+        }
+
+        private Optional<String> sharedClaim() {
+            List<String> claims =
+                    workload.at("spec", "template", "spec", "volumes")
+                            .findValuesAsText("claimName");
+            Map<String, Map<String, String>> labels = new HashMap<>();
+            if (!claims.isEmpty()) {
+                objects.list(ResourceType.VOLUME_CLAIMS, application.namespace())
+                        .forEach(claim -> labels.put(claim.name(), claim.labels()));
+            }
+            return claims.stream()
+                    .filter(claim ->
+                            application.spec().groups().stream()
+                                    .anyMatch(group ->
+                                            group.pvcSelector()
+                                                    .matches(labels.getOrDefault(claim, Map.of()))))
+                    .findFirst();
+        }
+
+        boolean deletesClaimsAtZero() {
+            return workload.text("spec", "persistentVolumeClaimRetentionPolicy", "whenScaled")
+                    .equals("Delete");
+        }
+
+        /** Returns true if the csi-addons engine is in use, or selected. */
+        boolean isMirrored() {
+            return application.status().conditions().stream()
+                            .anyMatch(condition -> condition.type().equals(CsiAddons.SUSPENDED))
+                    || objects.list(ResourceType.REPLICATION_POLICIES, Namespace.NONE).stream()
+                            .anyMatch(policy ->
+                                    policy.name().equals(application.spec().policyRef())
+                                            && policy.has("spec", "csiAddons"));
+        }
+
+        /** Returns true if the last pod has no volume group yet, each of which has a Lease. */
+        boolean needsNewGroup() {
+            Set<String> leases =
+                    application.spec().groups().stream()
+                            .map(group ->
+                                    VolumeGroup.leaseKey(
+                                                    application
+                                                            .groupName(group)
+                                                            .forPod(replicas() - 1))
+                                            .name())
+                            .collect(Collectors.toSet());
+            return objects.list(ResourceType.LEASES, Namespace.SYSTEM).stream()
+                    .noneMatch(lease -> leases.contains(lease.name()));
+        }
+    }
+
+    @Override
+    public Review review(Input input) {
+        if (input.oldObject()
+                .filter(old -> old.at("spec").equals(input.object().at("spec")))
+                .isPresent()) {
+            return Review.ALLOWED;
+        }
+        Stream<StatusCause> causes = Stream.empty();
+        if (input.hasType(ResourceType.STATEFUL_SETS) || input.hasType(ResourceType.DEPLOYMENTS)) {
+            causes =
+                    applicationsOf(input, input.kind().kind(), input.object().name())
+                            .flatMap(application -> reviewWorkload(input, application).stream());
+        } else if (input.hasType(ResourceType.AUTOSCALERS)) {
+            causes = reviewAutoscaler(input);
+        } else if (input.hasType(ResourceType.PROTECTED_APPLICATIONS)
+                && (changes(input, "workload") || changes(input, "policyRef"))) {
+            causes =
+                    whenScaledConflicts(
+                            input, read(input.object()), Protection::isMirrored, "spec.workload");
+        } else if (input.hasType(ResourceType.REPLICATION_POLICIES)
+                && input.object().has("spec", "csiAddons")
+                && changes(input, "csiAddons")) {
+            // An application that has a primary keeps its engine.
+            causes =
+                    whenScaledConflicts(
+                            input,
+                            applications(input)
+                                    .filter(application ->
+                                            application
+                                                    .spec()
+                                                    .policyRef()
+                                                    .equals(input.object().name())),
+                            found -> found.application().status().primary().isEmpty(),
+                            "spec.csiAddons");
+        }
+        return causes.findFirst().map(Review::denied).orElse(Review.ALLOWED);
+    }
+
+    private static Optional<StatusCause> reviewWorkload(
+            Input input, ProtectedApplication application) {
+        var next = new Protection(application, input.object(), input.objectLister());
+        Optional<Protection> old =
+                input.oldObject()
+                        .map(workload ->
+                                new Protection(application, workload, input.objectLister()));
+        if (next.deletesClaimsAtZero()
+                && old.filter(Protection::deletesClaimsAtZero).isEmpty()
+                && next.isMirrored()) {
+            return Optional.of(
+                    StatusCause.forbidden(
+                            "spec.persistentVolumeClaimRetentionPolicy.whenScaled",
+                            WHEN_SCALED.formatted(application.workloadRef())));
+        }
+        boolean grows = next.replicas() > old.map(Protection::replicas).orElse(0);
+        if (grows
+                && application.status().recovery().isPresent()
+                && next.isMirrored()
+                && next.needsNewGroup()) {
+            return Optional.of(
+                    StatusCause.forbidden(
+                            "spec.replicas",
+                            "the mirrored volumes of ProtectedApplication %s are moving, and a new pod would keep it down; scale up after the move"
+                                    .formatted(application.name())));
+        }
+        return next.excess(next.replicas())
+                .filter(_ ->
+                        grows || old.flatMap(before -> before.excess(before.replicas())).isEmpty())
+                .map(reason -> StatusCause.forbidden("spec.replicas", reason));
+    }
+
+    /**
+     * An autoscaler that runs in the members never passes this server's admission, so its bound
+     * must.
+     */
+    private static Stream<StatusCause> reviewAutoscaler(Input input) {
+        ScaleTarget target = ScaleTarget.of(input.object());
+        int max = input.object().at("spec", "maxReplicas").asInt();
+        boolean grows =
+                changes(input, "scaleTargetRef")
+                        || input.oldObject()
+                                .filter(old -> old.at("spec", "maxReplicas").asInt() >= max)
+                                .isEmpty();
+        return applicationsOf(input, target.kind(), target.name())
+                .filter(_ -> grows && target.group().equals("apps"))
+                .flatMap(application ->
+                        stored(input, application).flatMap(found -> found.excess(max)).stream())
+                .map(reason -> StatusCause.forbidden("spec.maxReplicas", reason));
+    }
+
+    private static Stream<StatusCause> whenScaledConflicts(
+            Input input,
+            Stream<ProtectedApplication> applications,
+            Predicate<Protection> getsMirrored,
+            String field) {
+        return applications
+                .flatMap(application -> stored(input, application).stream())
+                .filter(found -> found.deletesClaimsAtZero() && getsMirrored.test(found))
+                .map(found ->
+                        StatusCause.forbidden(
+                                field,
+                                WHEN_SCALED.formatted(
+                                        found.application().namespace()
+                                                + "/"
+                                                + found.workload().name())));
+    }
+
+    private static boolean changes(Input input, String field) {
+        return input.oldObject()
+                .filter(old -> old.at("spec", field).equals(input.object().at("spec", field)))
+                .isEmpty();
+    }
+
+    private static Optional<Protection> stored(Input input, ProtectedApplication application) {
+        ProtectedApplication.Target target = application.spec().workload();
+        ResourceType type =
+                target.kind().equals("Deployment")
+                        ? ResourceType.DEPLOYMENTS
+                        : ResourceType.STATEFUL_SETS;
+        return input.objectLister().list(type, application.namespace()).stream()
+                .filter(workload -> workload.name().equals(target.name()))
+                .findFirst()
+                .map(workload -> new Protection(application, workload, input.objectLister()));
+    }
+
+    private static Stream<ProtectedApplication> applicationsOf(
+            Input input, String kind, String name) {
+        return input
+                .objectLister()
+                .list(ResourceType.PROTECTED_APPLICATIONS, input.object().namespace())
+                .stream()
+                .filter(object ->
+                        object.text("spec", "workload", "name").equals(name)
+                                && object.text("spec", "workload", "kind").equals(kind))
+                .flatMap(ProtectedWorkloadCheck::read);
+    }
+
+    private static Stream<ProtectedApplication> applications(Input input) {
+        return input
+                .objectLister()
+                .list(ResourceType.PROTECTED_APPLICATIONS, Namespace.NONE)
+                .stream()
+                .flatMap(ProtectedWorkloadCheck::read);
+    }
+
+    /** Skips an invalid application, which {@link ModelDecodingCheck} reports. */
+    private static Stream<ProtectedApplication> read(Document object) {
+        try {
+            return Stream.of(ProtectedApplication.read(object));
+        } catch (DocumentException e) {
+            return Stream.empty();
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package dev.portolan.replication.controller;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.ReplicaStatus;
+import dev.portolan.replication.agent.VolumeAgent;
+import dev.portolan.replication.fake.ReplicationTestbed;
+import dev.portolan.replication.lease.VolumeLease;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Tests which members and Leases the controller uses for an application. */
+@Timeout(60)
+class MemberRolesIT {
+    @TempDir Path root;
+
+    @Test
+    void aMemberWithoutAPartIsNotPolledUntilItGetsOne() throws Exception {
+        try (var federation = new ReplicationTestbed(root, "fra", "lon", "vir")) {
+            protect(federation);
+            AtomicInteger primary = federation.member("fra").reads();
+            int readsOfBystander = federation.member("vir").reads().get();
+            primary.set(0);
+
+            await().until(() -> primary.get() >= 5);
+            assertThat(federation.member("vir").reads()).hasValue(readsOfBystander);
+
+            federation.editPolicy(spec -> spec.put("replicas", 2));
+            await().until(() -> !federation.member("vir").listGroups().isEmpty());
+        }
+    }
+
+    @Test
+    void aReplicaOnAForbiddenMemberIsKeptButNotPromoted() throws Exception {
+        try (var federation = new ReplicationTestbed(root, "fra", "lon")) {
+            protect(federation);
+
+            federation.refuse("lon", PlacementVerdict.NOT_PERMITTED);
+            federation.startLeader(2);
+            TestbedProbes.awaitStatus(
+                    federation,
+                    status ->
+                            status.phase().equals("Degraded")
+                                    && status.reason().contains("refuses lon"));
+            federation.isolate("fra");
+            TestbedProbes.awaitStatus(
+                    federation,
+                    status ->
+                            status.phase().equals("Fenced")
+                                    && status.reason().contains("refuses lon"));
+
+            assertThat(federation.backup().orElseThrow().primary().value()).isEqualTo("fra");
+            assertThat(federation.status().replicas())
+                    .singleElement()
+                    .matches(ReplicaStatus::verified);
+        }
+    }
+
+    @Test
+    void aReplicaLeavesADrainedMember() throws Exception {
+        try (var federation = new ReplicationTestbed(root, "fra", "lon", "vir")) {
+            protect(federation);
+
+            federation.refuse("lon", PlacementVerdict.TAINTED);
+            federation.startLeader(2);
+
+            TestbedProbes.awaitStatus(
+                    federation,
+                    status -> status.replicas().getFirst().member().value().equals("vir"));
+        }
+    }
+
+    @Test
+    void aLeaseThatRecordsAnotherGroupIsNeitherUsedNorDeleted() throws Exception {
+        try (var federation = new ReplicationTestbed(root, "fra", "lon")) {
+            var foreign =
+                    new VolumeLease(
+                            GroupName.parse("shop/other/data"),
+                            new Epoch(1),
+                            new ClusterName("lon"),
+                            List.of());
+            federation.putLease(foreign);
+
+            federation.protect("fra", "fra");
+            await().until(() -> federation.member("fra").reads().get() >= 5);
+            assertThat(federation.member("fra").listGroups()).isEmpty();
+            federation.deleteApplication();
+            await().until(() -> !federation.applicationExists());
+
+            assertThat(federation.lease()).isEqualTo(foreign);
+        }
+    }
+
+    @Test
+    void aPurgeLeavesNothingOnANode() throws Exception {
+        Path directory;
+        try (var federation = new ReplicationTestbed(root, "fra", "lon")) {
+            protect(federation);
+            directory = federation.dataDirectory("lon");
+        }
+
+        VolumeAgent.purge(directory);
+
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    private static void protect(ReplicationTestbed federation) {
+        federation.member("fra").createClaimDirectory(ReplicationTestbed.CLAIM);
+        federation.protect("fra", "fra");
+        TestbedProbes.awaitStatus(federation, status -> status.phase().equals("Protected"));
+    }
+}
