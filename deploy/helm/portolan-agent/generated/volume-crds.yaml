@@ -311,6 +311,24 @@ spec:
                     format: "int64"
                     minimum: 1
                     description: "The time for which the primary may write after it asked for the votes."
+                  rpo:
+                    type: "object"
+                    description: "Present if the policy enforces its RPO. Writes pause before the newest snapshot that any of these replicas has confirmed is this old."
+                    required:
+                    - "seconds"
+                    properties:
+                      seconds:
+                        type: "integer"
+                        format: "int64"
+                        minimum: 1
+                        description: "The RPO."
+                      replicas:
+                        type: "array"
+                        x-kubernetes-list-type: "set"
+                        items:
+                          type: "string"
+                          pattern: "^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$"
+                        description: "The replicas. If there are none, writes stay paused."
                   witnesses:
                     type: "array"
                     description: "The agents of the replica members that vote."
@@ -610,6 +628,9 @@ spec:
                     format: "int64"
                     minimum: 0
                     description: "A random number that asks for the control cluster's vote."
+                  paused:
+                    type: "string"
+                    description: "The reason why the enforced RPO pauses the writers; otherwise empty."
               divergences:
                 type: "array"
                 description: "The unreplicated writes that this member kept when it lost the primary role."

@@ -4,6 +4,8 @@ import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.model.fixture.ExternalPrograms;
+
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -260,6 +262,46 @@ class VolumeMistakesIT {
                                         "-o",
                                         "name"))
                         .isEmpty());
+    }
+
+    @Test
+    void aMoveToAVolumeThatRefusesChownIsRefusedUntilThePolicySkipsOwners() {
+        String bindfs = ExternalPrograms.require("bindfs").toString();
+        LabKubectl alpha = namespace.member("alpha");
+        dr("relocate", "files", "--to", "alpha", "--yes");
+        String path =
+                alpha.field(
+                        "pv/" + alpha.field("pvc/files", "{.spec.volumeName}"),
+                        "{.spec.hostPath.path}");
+        dr("failback", "files", "--yes");
+        eventually(() -> assertThat(alpha.run("get", "pods", "-o", "name")).isEmpty());
+        federation.lab("exec", "alpha", bindfs, "--chown-deny", "-o", "nonempty", path, path);
+        try {
+            assertThat(attemptMove("relocate", "--to", "alpha"))
+                    .contains("on alpha, a trial restore failed", "set skipOwners");
+            assertThat(status("epoch")).isEqualTo("3");
+
+            setSkipOwners(true);
+            eventually(
+                    () -> assertThat(status("phase")).as(status("reason")).isEqualTo("Protected"));
+            dr("relocate", "files", "--to", "alpha", "--yes");
+            eventually(() ->
+                    assertThat(alpha.exec("deployment/files", "cat /data/file"))
+                            .isEqualTo("precious"));
+        } finally {
+            setSkipOwners(false);
+            federation.lab("exec", "alpha", "umount", "--lazy", path);
+        }
+    }
+
+    private void setSkipOwners(boolean skip) {
+        federation
+                .control()
+                .run(
+                        "patch",
+                        "replicationpolicy/mistakes",
+                        "--type=merge",
+                        "--patch={\"spec\": {\"skipOwners\": " + skip + "}}");
     }
 
     /** Takes three minutes, for which the target waits for a pod. */

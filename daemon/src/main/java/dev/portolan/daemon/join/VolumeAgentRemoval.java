@@ -99,7 +99,7 @@ record VolumeAgentRemoval(
         if (agent.isEmpty()) {
             progress.accept(
                     "there is no volume agent to delete copies; if there was one, delete"
-                        + " /var/lib/portolan-volumes on the nodes");
+                            + " /var/lib/portolan-volumes on the nodes");
             return;
         }
         cluster.patch(

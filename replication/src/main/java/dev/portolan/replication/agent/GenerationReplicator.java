@@ -42,10 +42,15 @@ final class GenerationReplicator {
         }
     }
 
-/** @param onStored is told of each generation that a target has stored */
-GenerationReplicator(GroupEnvironment environment, GenerationStore store, BiConsumer<ClusterName, GenerationManifest> onStored) {
-this.environment = environment;
-this.onStored = onStored;
+    /**
+     * @param onStored is told of each generation that a target has stored
+     */
+    GenerationReplicator(
+            GroupEnvironment environment,
+            GenerationStore store,
+            BiConsumer<ClusterName, GenerationManifest> onStored) {
+        this.environment = environment;
+        this.onStored = onStored;
         this.store = store;
         sender = new GenerationSender(environment.self(), environment.options().tls());
     }
@@ -94,7 +99,7 @@ this.onStored = onStored;
     private void transfer(VolumeGroup.Target target, TargetProgress progress, Epoch epoch) {
         try (GenerationStore.Pin pin = store.pinNewest().orElseThrow()) {
             progress.transfer.send(store, pin.manifest(), target, epoch);
- onStored.accept(target.member(), pin.manifest());
+            onStored.accept(target.member(), pin.manifest());
             synchronized (this) {
                 progress.acknowledged = pin.manifest().id();
             }

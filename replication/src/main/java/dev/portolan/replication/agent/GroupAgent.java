@@ -97,7 +97,7 @@ final class GroupAgent {
         storageSnapshotter =
                 new StorageSnapshotter(
                         environment, pods, snapshotter, store, lock, this::isServingIn);
-replicator = new GenerationReplicator(environment, store, gate::recordReplicated);
+        replicator = new GenerationReplicator(environment, store, gate::recordReplicated);
         var parts =
                 new GroupParts(
                         directory, gate, ledger, volumes, pods, generations, imported, replicator);

@@ -39,7 +39,7 @@ final class HostedGroup implements AutoCloseable {
         this.environment = environment;
         this.store = store;
         agent = new GroupAgent(environment, ledger, directory, store);
-toNextHost = new GenerationReplicator(environment, store, (_, _) -> {});
+        toNextHost = new GenerationReplicator(environment, store, (_, _) -> {});
         leaseLoops = newLoops();
         dataLoops = newLoops();
         leaseLoops.repeat("lease", agent.leaseRenewer()::followTerms);
@@ -70,7 +70,8 @@ toNextHost = new GenerationReplicator(environment, store, (_, _) -> {});
                     load();
                     agent.reconcile();
                 });
- dataLoops.every("trials", pollInterval, () -> agent.desired().ifPresent(_ -> agent.trials().run()));
+        dataLoops.every(
+                "trials", pollInterval, () -> agent.desired().ifPresent(_ -> agent.trials().run()));
         environment
                 .ports()
                 .node()
@@ -147,6 +148,7 @@ toNextHost = new GenerationReplicator(environment, store, (_, _) -> {});
                                             .map(group ->
                                                     group.status()
                                                             .withLease(lease)
+                                                            .withTrial(VolumeGroup.TrialResult.NONE)
                                                             .withMessage(loadProblem))
                                             .filter(status -> !status.equals(stored.status())));
         } else if (cached.isPresent() && !statusFor(cached.get()).equals(cached.get().status())) {

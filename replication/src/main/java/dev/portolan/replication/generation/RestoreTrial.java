@@ -1,6 +1,8 @@
 package dev.portolan.replication.generation;
 
+import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.linux.Descriptor;
+import dev.portolan.replication.linux.ErrnoException;
 import dev.portolan.replication.linux.FileStatus;
 import dev.portolan.replication.linux.FileType;
 import dev.portolan.replication.linux.Inode;
@@ -70,6 +72,7 @@ public final class RestoreTrial {
      * Tries one claim's sample in a file system, and returns the reason why a restore would fail.
      *
      * @param checkpoint runs before each step, and throws to end the trial
+     * @throws ReplicationException if the trial is inconclusive
      */
     public Optional<String> run(
             String claim, Path volume, boolean skipOwners, Runnable checkpoint) {
@@ -82,6 +85,9 @@ public final class RestoreTrial {
             checkEmptiable(directory, 0, checkpoint);
             return Optional.empty();
         } catch (IOException e) {
+            if (ErrnoException.isOutOfSpace(e)) {
+                throw new ReplicationException("the volume is full, until a restore empties it", e);
+            }
             // The path of a temporary volume differs in each trial, and means nothing to a user.
             return Optional.of(String.valueOf(e.getMessage()).replace(volume.toString(), claim));
         }

@@ -1,5 +1,7 @@
 package dev.portolan.replication.linux;
 
+import com.google.common.base.Throwables;
+
 import java.io.IOException;
 
 /** A failed system call. */
@@ -14,9 +16,23 @@ public final class ErrnoException extends IOException {
     static final int EOPNOTSUPP = 95;
     static final int ESTALE = 116;
 
+    private static final int ENOSPC = 28;
+    private static final int EDQUOT = 122;
+
     private static final long serialVersionUID = 1L;
+
+    private final int errno;
 
     ErrnoException(String operation, String path, int errno) {
         super("cannot " + operation + " " + path + ": " + SystemCall.describe(errno));
+        this.errno = errno;
+    }
+
+    /** Returns true if a failure was caused by a full file system or quota. */
+    public static boolean isOutOfSpace(IOException failure) {
+        return Throwables.getCausalChain(failure).stream()
+                .anyMatch(cause ->
+                        cause instanceof ErrnoException call
+                                && (call.errno == ENOSPC || call.errno == EDQUOT));
     }
 }

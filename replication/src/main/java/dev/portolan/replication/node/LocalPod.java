@@ -34,7 +34,6 @@ record LocalPod(
     /** Stands for the claims of a pod that has more: it counts as using all of its namespace. */
     private static final String ANY_CLAIM = "*";
 
-
     static boolean usesAny(Document pod, Namespace namespace, List<String> claims) {
         return pod.namespace().equals(namespace)
                 && pod.items("spec", "volumes").stream()

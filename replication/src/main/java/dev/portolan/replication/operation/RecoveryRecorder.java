@@ -9,10 +9,8 @@ import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RestorePoint;
-import dev.portolan.model.volume.VolumeGroupStatus;
-
 import dev.portolan.model.volume.VolumeGroup;
-
+import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.recovery.GrantCause;
 import dev.portolan.replication.recovery.GroupDecision;
 import dev.portolan.replication.recovery.MoveReversal;

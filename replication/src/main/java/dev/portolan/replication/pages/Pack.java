@@ -83,7 +83,7 @@ final class Pack {
 
     /** Returns the heap that the pack takes, with two bits for each page. */
     long heapBytes() {
-        return FIXED_HEAP_BYTES + count / 4;
+        return FIXED_HEAP_BYTES + count / 4L;
     }
 
     synchronized FileChannel open() throws IOException {

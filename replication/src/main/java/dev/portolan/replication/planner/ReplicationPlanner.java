@@ -82,8 +82,9 @@ public final class ReplicationPlanner {
                 members.values().stream()
                         .filter(member -> !member.name().equals(input.primary()))
                         .sorted(
-                                Comparator.comparing(
-                                                (MemberCluster member) -> isBarred(input, member))
+                                Comparator.comparing((MemberCluster member) ->
+                                                isBarred(input, member)
+                                                        || pausesWriters(input, member))
                                         .thenComparingInt(member -> rank(input, member))
                                         .thenComparingDouble(member ->
                                                 latency.between(input.primary(), member.name())
@@ -132,6 +133,14 @@ public final class ReplicationPlanner {
     private static boolean isBarred(Input input, MemberCluster member) {
         return input.verdicts().stream()
                 .anyMatch(verdict -> verdict.isBarred() && verdict.cluster().equals(member.name()));
+    }
+
+    /**
+     * With an enforced RPO, the application stands still while its replica is lost, so that gets no
+     * time to return.
+     */
+    private static boolean pausesWriters(Input input, MemberCluster member) {
+        return input.policy().enforceRpo() && member.lostSince().isPresent();
     }
 
     private static int rank(Input input, MemberCluster member) {

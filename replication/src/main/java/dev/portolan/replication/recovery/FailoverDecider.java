@@ -15,6 +15,7 @@ import dev.portolan.replication.view.ApplicationView.GroupView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -163,15 +164,33 @@ final class FailoverDecider {
      */
     private static Optional<Candidate> selectSuccessor(GroupState state, Instant lostAt) {
         RecoveryContext context = state.context();
-        return state.group().volumeGroups().entrySet().stream()
-                .map(Candidate::new)
-                .filter(candidate -> !candidate.member().equals(state.grant().primary()))
-                .filter(candidate -> context.view().isReady(candidate.member()))
-                .filter(candidate -> context.view().barrierTo(candidate.member()).isEmpty())
+        List<Candidate> able =
+                state.group().volumeGroups().entrySet().stream()
+                        .map(Candidate::new)
+                        .filter(candidate -> !candidate.member().equals(state.grant().primary()))
+                        .filter(candidate -> context.view().isReady(candidate.member()))
+                        .filter(candidate ->
+                                groupsToMove(context, candidate.member())
+                                        .allMatch(group ->
+                                                canTakeOver(
+                                                        context,
+                                                        group,
+                                                        candidate.member(),
+                                                        lostAt)))
+                        .toList();
+        // A former replica keeps its old snapshots. Starting from those would delete the newer ones
+        // everywhere.
+        Instant newest =
+                able.stream()
+                        .map(candidate -> stalestSnapshot(context, candidate.member()))
+                        .max(Comparator.naturalOrder())
+                        .orElse(Instant.MIN);
+        return able.stream()
                 .filter(candidate ->
-                        groupsToMove(context, candidate.member())
-                                .allMatch(group ->
-                                        canTakeOver(context, group, candidate.member(), lostAt)))
+                        Duration.between(stalestSnapshot(context, candidate.member()), newest)
+                                        .compareTo(context.tolerableLag())
+                                <= 0)
+                .filter(candidate -> context.view().barrierTo(candidate.member()).isEmpty())
                 .min(
                         Comparator.comparingLong((Candidate candidate) ->
                                         groupsToMove(context, candidate.member()).count())

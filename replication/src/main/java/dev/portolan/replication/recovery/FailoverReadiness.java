@@ -34,7 +34,7 @@ final class FailoverReadiness {
     private static Optional<String> problemOf(GroupState state, ClusterName replica) {
         RecoveryContext context = state.context();
         // A copy that is only a little late is reported by the condition RpoMet.
-        Duration late = context.policy().rpoDuration().multipliedBy(2).plus(context.leaseTtl());
+        Duration late = context.tolerableLag();
         ReplicationPolicy.AutoFailover automatic = context.policy().autoFailover();
         Duration maxAge =
                 automatic

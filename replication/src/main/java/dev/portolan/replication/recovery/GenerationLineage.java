@@ -20,7 +20,7 @@ public final class GenerationLineage {
     /**
      * Returns true if the generation was taken in the grant's epoch, or in the previous epoch at or
      * below the generation that the grant starts from. The grant says nothing about older epochs,
-     * so they are rejected.
+     * so they are rejected, except for the epoch from which a reversed move began.
      */
     static boolean contains(Grant grant, Epoch epoch, Generation generation) {
         if (generation.equals(Generation.NONE)) {
@@ -29,7 +29,10 @@ public final class GenerationLineage {
         if (epoch.equals(grant.epoch())) {
             return true;
         }
-        return epoch.next().equals(grant.epoch()) && generation.compareTo(grant.floor()) <= 0;
+        return (epoch.next().equals(grant.epoch())
+                        || (MoveReversal.isReturn(grant)
+                                && epoch.next().next().equals(grant.epoch())))
+                && generation.compareTo(grant.floor()) <= 0;
     }
 
     /**

@@ -29,6 +29,8 @@ public final class MoveReversal {
 
     private static final String UNCONFIRMED = "the target's volume agent did not confirm its epoch";
 
+    private static final String RETURN_PREFIX = GrantCause.RETURN.formatReason("the move to ");
+
     private MoveReversal() {}
 
     /** Asks the target of a move to step down, if the move is to turn back. */
@@ -234,8 +236,16 @@ public final class MoveReversal {
                 + "; nothing is lost";
     }
 
+    /**
+     * Returns true for the grant that ends a way back. No write of the two epochs before it was
+     * lost.
+     */
+    static boolean isReturn(Grant grant) {
+        return grant.reason().startsWith(RETURN_PREFIX);
+    }
+
     private static String reasonPrefix(ClusterName target) {
-        return GrantCause.RETURN.formatReason("the move to " + target + " was reversed");
+        return RETURN_PREFIX + target + " was reversed";
     }
 
     private static boolean hasWritten(GroupView group) {

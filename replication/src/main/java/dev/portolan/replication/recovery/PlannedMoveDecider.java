@@ -36,16 +36,11 @@ final class PlannedMoveDecider {
      * long enough.
      */
     Optional<GroupDecision> tryBegin(GroupState state, VolumeGroupSpecs specs) {
-        return plannedMove(state)
-                .filter(move ->
-                        move.operation().isPresent()
-                                || hasBeenReadyFor(
-                                        state.context(), move.target(), options.failbackDelay()))
+        return dueMove(state)
                 .filter(move ->
                         groupsToMove(state, move)
                                 .allMatch(group ->
-                                        isUpToDate(group, move.target())
-                                                && TrialRequest.hasPassed(group, move.target())
+                                        TrialRequest.hasPassed(group, move.target())
                                                 && obstacle(group, move.target()).isEmpty()))
                 .map(move -> {
                     String steps =
@@ -62,6 +57,21 @@ final class PlannedMoveDecider {
                                                     move.type() + "Started",
                                                     steps)));
                 });
+    }
+
+    /**
+     * Returns the move that only waits for its trial restore. An earlier trial would not show that
+     * the target's agent still lives.
+     */
+    Optional<RequestedMove> dueMove(GroupState state) {
+        return plannedMove(state)
+                .filter(move ->
+                        move.operation().isPresent()
+                                || hasBeenReadyFor(
+                                        state.context(), move.target(), options.failbackDelay()))
+                .filter(move ->
+                        groupsToMove(state, move)
+                                .allMatch(group -> isUpToDate(group, move.target())));
     }
 
     private static Optional<RequestedMove> plannedMove(GroupState state) {

@@ -35,6 +35,11 @@ public record RecoveryContext(
                 .map(Grant::primary);
     }
 
+    /** Returns the lag up to which a copy is only late, and still counts. */
+    Duration tolerableLag() {
+        return policy.rpoDuration().multipliedBy(2).plus(leaseTtl());
+    }
+
     /**
      * Returns the policy's lease TTL, rounded up to whole seconds as a Kubernetes Lease requires.
      */

@@ -115,7 +115,8 @@ public final class RecoveryDecider {
                 new VolumeGroupSpecs(
                         state,
                         selection,
-                        LeaseTermsPlanner.current(state, entries).map(VolumeLease.Entry::terms));
+                        LeaseTermsPlanner.current(state, entries).map(VolumeLease.Entry::terms),
+                        plannedMove.dueMove(state).isPresent());
         GroupDecision decision =
                 promoted.map(volumeGroup -> decideAfterPromotion(state, volumeGroup, specs))
                         .orElseGet(() -> promotion.decide(proof, specs))

@@ -36,14 +36,19 @@ final class VolumeGroupSpecs {
     private final Grant grant;
     private final ReplicationPlanner.Selection selection;
     private final Optional<LeaseTerms> terms;
+    private final boolean moveIsDue;
 
     /**
      * @param terms the newest lease terms of the epoch, which must be recorded before a spec is
      *     applied
      */
     VolumeGroupSpecs(
-            GroupState state, ReplicationPlanner.Selection selection, Optional<LeaseTerms> terms) {
+            GroupState state,
+            ReplicationPlanner.Selection selection,
+            Optional<LeaseTerms> terms,
+            boolean moveIsDue) {
         this.terms = terms;
+        this.moveIsDue = moveIsDue;
         context = state.context();
         group = state.group();
         grant = state.grant();
@@ -154,7 +159,9 @@ final class VolumeGroupSpecs {
                         .toList(),
                 context.policy().moverSettings(),
                 rollback,
-                TrialRequest.tokenFor(context.view(), grant, member));
+                (isPrimary || moveIsDue)
+                        ? TrialRequest.tokenFor(context.view(), grant, member)
+                        : "");
     }
 
     /**

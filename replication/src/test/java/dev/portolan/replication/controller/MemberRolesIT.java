@@ -12,11 +12,13 @@ import dev.portolan.replication.agent.VolumeAgent;
 import dev.portolan.replication.fake.ReplicationTestbed;
 import dev.portolan.replication.lease.VolumeLease;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -78,6 +80,40 @@ class MemberRolesIT {
             TestbedProbes.awaitStatus(
                     federation,
                     status -> status.replicas().getFirst().member().value().equals("vir"));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aFormerReplicaWithAnOldCopyIsNotPreferredToACurrentOneWithAnObstacle() throws Exception {
+        try (var federation = new ReplicationTestbed(root, "fra", "lon", "vir")) {
+            protect(federation);
+            federation.refuse("lon", PlacementVerdict.TAINTED);
+            federation.startLeader(2);
+            TestbedProbes.awaitStatus(
+                    federation,
+                    status -> status.replicas().getFirst().member().value().equals("vir"));
+            Instant stale = federation.now().plusSeconds(10);
+            TestbedProbes.awaitStatus(
+                    federation,
+                    status ->
+                            status.replicas()
+                                    .getFirst()
+                                    .cutTime()
+                                    .filter(stale::isBefore)
+                                    .isPresent());
+            federation.refuse("lon", "");
+            federation.startLeader(3);
+            federation.member("vir").createClaimDirectory(ReplicationTestbed.CLAIM);
+            federation.member("vir").beginDeletion(ReplicationTestbed.CLAIM);
+            TestbedProbes.awaitStatus(
+                    federation, status -> status.reason().contains("is being deleted"));
+
+            federation.isolate("fra");
+
+            TestbedProbes.awaitStatus(
+                    federation, status -> status.recovery().or(status::lastRecovery).isPresent());
+            assertThat(federation.backup().orElseThrow().primary().value()).isEqualTo("vir");
         }
     }
 

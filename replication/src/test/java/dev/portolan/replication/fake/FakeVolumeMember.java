@@ -25,9 +25,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.concurrent.atomic.AtomicInteger;
-
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 

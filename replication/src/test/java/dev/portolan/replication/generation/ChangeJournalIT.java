@@ -127,6 +127,7 @@ mv holder a-holder; rm linked; ln hidden brief; echo y >> brief; rm brief; chmod
     }
 
     @Test
+    @SuppressWarnings("MustBeClosedChecker") // The test closes one mapping in the middle.
     void storesToAMappingAreNoticedWhetherOrNotItEndsBeforeThePause() throws IOException {
         try (Arena kept = Arena.ofConfined()) {
             Arena closed = Arena.ofConfined();

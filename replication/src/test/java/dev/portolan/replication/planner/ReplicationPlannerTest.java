@@ -63,6 +63,22 @@ class ReplicationPlannerTest {
     }
 
     @Test
+    void replacesALostReplicaAtOnceOnlyIfTheRpoIsEnforced() {
+        for (boolean enforced : List.of(false, true)) {
+            assertThat(
+                            select(
+                                            spec(1, "region", enforced),
+                                            List.of("vir"),
+                                            "",
+                                            fra(),
+                                            clusterWithStorage("lon"),
+                                            clusterWithStorage("vir").notReadySince(NOW))
+                                    .replicas())
+                    .containsExactly(new ClusterName(enforced ? "lon" : "vir"));
+        }
+    }
+
+    @Test
     void keepsCurrentReplicaWhoseStorageClassHasVanished() {
         assertThat(
                         select(
@@ -196,9 +212,13 @@ class ReplicationPlannerTest {
     }
 
     private static ReplicationPolicy.Spec spec(int replicas, String spreadBy) {
+        return spec(replicas, spreadBy, /* enforceRpo= */ false);
+    }
+
+    private static ReplicationPolicy.Spec spec(int replicas, String spreadBy, boolean enforceRpo) {
         return new ReplicationPolicy.Spec(
                 "5m",
-                false,
+                enforceRpo,
                 replicas,
                 spreadBy,
                 null,
