@@ -239,12 +239,12 @@ tests:
       - {alertname: PortolanApplicationDegraded, eval_time: 1m}
       - {alertname: PortolanApplicationDegraded, eval_time: 3m, exp_alerts: [{exp_labels: {severity: warning, job: portolan, namespace: shop, application: db},
           exp_annotations: {summary: "A failover of shop/db would fail, or lose more than its RPO.", runbook_url: deploy/prometheus/runbooks/PortolanApplicationDegraded.md}}]}
-      - {alertname: PortolanDataVanished, eval_time: 3m, exp_alerts: [{exp_labels: {severity: warning, job: portolan, namespace: shop, application: db},
-          exp_annotations: {summary: "Application shop/db has lost more than half of its data.", runbook_url: deploy/prometheus/runbooks/PortolanDataVanished.md}}]}
-      - {alertname: PortolanDataVanished, eval_time: 70m}
       - {alertname: PortolanWritesPaused, eval_time: 1m}
       - {alertname: PortolanWritesPaused, eval_time: 3m, exp_alerts: [{exp_labels: {severity: critical, job: portolan, namespace: shop, application: db},
           exp_annotations: {summary: "Application shop/db is paused, because no replica meets its enforced RPO.", runbook_url: deploy/prometheus/runbooks/PortolanWritesPaused.md}}]}
+      - {alertname: PortolanDataVanished, eval_time: 3m, exp_alerts: [{exp_labels: {severity: warning, job: portolan, namespace: shop, application: db},
+          exp_annotations: {summary: "Application shop/db has lost more than half of its data.", runbook_url: deploy/prometheus/runbooks/PortolanDataVanished.md}}]}
+      - {alertname: PortolanDataVanished, eval_time: 70m}
   - interval: 1m
     input_series:
       - {series: 'portolan_dr_protected{job="portolan",instance="a",namespace="shop",application="db"}', values: 0x40}

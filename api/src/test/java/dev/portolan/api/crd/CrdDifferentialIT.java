@@ -29,7 +29,7 @@ import java.util.function.UnaryOperator;
  * Sends the requests of {@code differential-cases.yaml} to Portolan and to a real kube-apiserver,
  * and compares status codes, causes, warnings and bodies.
  */
-@Tag("long")
+@Tag("slow")
 class CrdDifferentialIT {
     @RegisterExtension static final ReferenceApiServer REFERENCE = new ReferenceApiServer();
 

@@ -36,7 +36,7 @@ import java.util.regex.Pattern;
  * Every difference must be in {@code intended-differences.yaml}, and each entry of that list in
  * {@code docs/reference/api-differences.md}.
  */
-@Tag("long")
+@Tag("slow")
 class DifferentialIT {
     @RegisterExtension static final ReferenceApiServer REFERENCE = new ReferenceApiServer();
 

@@ -25,7 +25,6 @@ import java.util.stream.IntStream;
  * running. Only {@code Serving=False} moves replicas.
  */
 @EndToEnd
-@Tag("long")
 class FailoverIT {
 
     private static final String EVEN_PLACEMENT = "alpha beta gamma 2 2 2";
@@ -119,6 +118,7 @@ class FailoverIT {
     }
 
     @Test
+    @Tag("long")
     void movesNothingWhileOnlyTheApiServerIsUnreachable() {
         firewall("-I");
         try {
@@ -130,6 +130,7 @@ class FailoverIT {
     }
 
     @Test
+    @Tag("long")
     void movesNothingWhenMostMembersAreLostAtOnce() {
         List<String> lost = List.of("beta", "gamma");
         lost.forEach(member -> federation.lab("cut", member));
@@ -143,6 +144,7 @@ class FailoverIT {
     }
 
     @Test
+    @Tag("long")
     void movesNothingWhenTheAgentDiesOrIsUninstalled() {
         LabKubectl gamma = federation.member("gamma").in("portolan-system");
         gamma.run("scale", "deployment/portolan-agent", "--replicas=0");
@@ -157,6 +159,7 @@ class FailoverIT {
     }
 
     @Test
+    @Tag("long")
     void movesNothingWhenTheCredentialsAreRefused() {
         LabKubectl system = federation.control().in("portolan-system");
         String secret =

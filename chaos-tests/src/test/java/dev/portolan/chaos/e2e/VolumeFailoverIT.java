@@ -174,7 +174,6 @@ class VolumeFailoverIT {
 
     @Order(3)
     @Test
-    @Tag("long")
     void aDeletedClaimIsFilledAgainFromTheNewestSnapshot() {
         OperatorMistake.DELETE_CLAIM_AND_POD.make(federation, postgres);
     }
