@@ -71,7 +71,7 @@ final class NativeEngine implements ReplicationEngine {
         this.storageSnapshotter = storageSnapshotter;
         handover = new VolumeHandover(ports, generations);
         rollback = new VolumeRollback(ports, parts);
-        divergences = new DivergenceDirectories(parts.directory());
+        divergences = generations.store().divergences();
     }
 
     @Override

@@ -3,15 +3,18 @@ package dev.portolan.replication.generation;
 import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.replication.ReplicationException;
+import dev.portolan.replication.linux.FileStatus;
+import dev.portolan.replication.linux.FileType;
+import dev.portolan.replication.linux.Inode;
+import dev.portolan.replication.linux.OpenDirectory;
+import dev.portolan.replication.pages.NamespaceShares;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
@@ -19,29 +22,33 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Lists and discards the directories in which {@link GenerationStore#preserveDivergence} has saved
- * a group's unreplicated writes. One thread updates; any thread may read.
+ * a group's unreplicated writes. They count towards the namespace's share of the disk. One thread
+ * updates; any thread may read.
  */
 public final class DivergenceDirectories {
     private static final Logger LOG = LoggerFactory.getLogger(DivergenceDirectories.class);
     private static final Pattern NAME = Pattern.compile("divergence-e([0-9]{1,18})");
 
+    private record Measured(Divergence divergence, long allocatedBytes) {}
+
     private final Path root;
-    private volatile List<Divergence> retained = List.of();
+    private final NamespaceShares.Account disk;
+    private volatile List<Measured> retained = List.of();
 
     /**
      * @param root the directory of the group's {@link GenerationStore}
      */
-    public DivergenceDirectories(Path root) {
+    DivergenceDirectories(Path root, NamespaceShares.Account disk) {
         this.root = root.toAbsolutePath();
+        this.disk = disk;
     }
 
     /** Returns the directories that the last {@link #update} found, oldest first. */
     public List<Divergence> retained() {
-        return retained;
+        return retained.stream().map(Measured::divergence).toList();
     }
 
     /**
@@ -51,7 +58,7 @@ public final class DivergenceDirectories {
      * @throws ReplicationException if a directory cannot be listed or deleted
      */
     public void update(List<Epoch> discard) {
-        List<Divergence> found = new ArrayList<>();
+        List<Measured> found = new ArrayList<>();
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(root, "divergence-e*")) {
             for (Path directory : entries) {
                 Matcher name = NAME.matcher(directory.getFileName().toString());
@@ -67,7 +74,9 @@ public final class DivergenceDirectories {
         } catch (IOException e) {
             throw new ReplicationException("cannot list or discard the divergences in " + root, e);
         }
-        retained = found.stream().sorted(Comparator.comparing(Divergence::epoch)).toList();
+        found.sort(Comparator.comparing(measured -> measured.divergence().epoch()));
+        retained = List.copyOf(found);
+        disk.set(found.stream().mapToLong(Measured::allocatedBytes).sum());
     }
 
     /**
@@ -81,29 +90,49 @@ public final class DivergenceDirectories {
         LOG.info("event=divergence-discarded folder={}", directory);
     }
 
-    private Divergence describe(Epoch epoch, Path content) {
+    private Measured describe(Epoch epoch, Path content) {
         return retained.stream()
-                .filter(known -> known.epoch().equals(epoch))
+                .filter(known -> known.divergence().epoch().equals(epoch))
                 .findFirst()
-                .orElseGet(() -> new Divergence(epoch, size(content), content.toString()));
+                .orElseGet(() -> measure(epoch, content));
     }
 
-    /** Returns 0 if the tree cannot be walked, which must not hide that the directory exists. */
-    private static long size(Path content) {
-        try (Stream<Path> paths = Files.walk(content)) {
-            long bytes = 0;
-            for (var iterator = paths.iterator(); iterator.hasNext(); ) {
-                Path path = iterator.next();
-                bytes +=
-                        Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS) ? Files.size(path) : 0;
-            }
-            return bytes;
-        } catch (IOException | UncheckedIOException e) {
+    /** Counts what can be walked, because a failure must not hide that the directory exists. */
+    private static Measured measure(Epoch epoch, Path content) {
+        var size = new TreeSize();
+        try (Inode inode = Inode.ofTrusted(content);
+                OpenDirectory directory = inode.openDirectory()) {
+            size.add(directory);
+        } catch (IOException e) {
             LOG.warn(
                     "event=divergence-not-measured folder={} reason=\"{}\"",
                     content,
                     e.getMessage());
-            return 0;
+        }
+        return new Measured(
+                new Divergence(epoch, size.fileBytes, content.toString()), size.allocatedBytes);
+    }
+
+    /** Walks by descriptors, because a tenant's names need not be UTF-8 or fit into a path. */
+    private static final class TreeSize {
+        private long fileBytes;
+        private long allocatedBytes;
+
+        void add(OpenDirectory directory) throws IOException {
+            for (String name : directory.list(GenerationLimits.MAX_NAME_HEAP_BYTES)) {
+                FileStatus status = directory.status(name);
+                if (status == null) {
+                    continue;
+                }
+                allocatedBytes += status.allocatedBytes();
+                if (status.type() == FileType.REGULAR) {
+                    fileBytes += status.sizeBytes();
+                } else if (status.type() == FileType.DIRECTORY) {
+                    try (OpenDirectory child = directory.openDirectory(name)) {
+                        add(child);
+                    }
+                }
+            }
         }
     }
 }

@@ -54,6 +54,8 @@ public final class GenerationStore {
     private final PageStore pages;
     private final StoreBudget budget;
     private final NamespaceShares.Account stampsHeap;
+    private final NamespaceShares.Account divergencesDisk;
+    private final DivergenceDirectories divergences;
     private final StoreMaintenance maintenance;
     private final AtomicReference<Optional<LastSnapshot>> lastSnapshot =
             new AtomicReference<>(Optional.empty());
@@ -81,6 +83,8 @@ public final class GenerationStore {
         pages = new PageStore(packs, budget, group.namespace());
         catalog = new GenerationCatalog(group, root, budget.disk().open(group.namespace()));
         maintenance = new StoreMaintenance(catalog, pages);
+        divergencesDisk = budget.disk().open(group.namespace());
+        divergences = new DivergenceDirectories(root, divergencesDisk);
     }
 
     /** Opens a store that has the heap and the disk to itself. */
@@ -459,6 +463,13 @@ public final class GenerationStore {
         }
     }
 
+    /**
+     * Returns the copies that {@link #preserveDivergence} has made. It works before {@link #load}.
+     */
+    public DivergenceDirectories divergences() {
+        return divergences;
+    }
+
     /** Samples the metadata of a generation that is pinned or spared. */
     public RestoreTrial sampleForTrial(GenerationManifest manifest) {
         try (ManifestReader entries = ManifestReader.open(manifestFile(manifest))) {
@@ -488,6 +499,7 @@ public final class GenerationStore {
     /** Returns the store's share of the {@link StoreBudget}. Do not use the store afterwards. */
     public void close() {
         try (stampsHeap;
+                divergencesDisk;
                 catalog) {
             pages.close();
         } catch (IOException e) {

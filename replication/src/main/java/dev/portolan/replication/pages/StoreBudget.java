@@ -7,7 +7,7 @@ import java.nio.file.Path;
  *
  * @param heap for what grows with a volume: the state of its packs, and the names and stamps of its
  *     files
- * @param disk for the stored pages
+ * @param disk for the stored pages, and the copies of unreplicated writes
  */
 public record StoreBudget(NamespaceShares heap, NamespaceShares disk) {
     /** Returns half of this JVM's heap, and the file system of an existing directory. */
@@ -23,7 +23,7 @@ public record StoreBudget(NamespaceShares heap, NamespaceShares disk) {
                                 + " memory"),
                 new NamespaceShares(
                         disk,
-                        "the disk; lower the policy's retention, purge retained copies, or free"
-                                + " space on the node"));
+                        "the disk; lower the policy's retention, purge retained copies, discard"
+                            + " unreplicated writes, or free space on the node"));
     }
 }

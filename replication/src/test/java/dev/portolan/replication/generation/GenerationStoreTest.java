@@ -10,6 +10,7 @@ import static dev.portolan.replication.generation.StoreFixture.randomBytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.Retention;
@@ -170,6 +171,28 @@ class GenerationStoreTest {
                 .as("the failure frees the pruned generation")
                 .isNotNull();
         commitRandom(greedy, 6, MIB);
+    }
+
+    @Test
+    void keptUnreplicatedWritesUseTheShareOfTheDiskUntilTheyAreDiscardedAndTheirHolesDoNot()
+            throws IOException {
+        var budget = StoreBudget.of(64 * MIB, used -> 4 * MIB - used);
+        GenerationStore store = GenerationStore.open(GROUP, directory.resolve("diverged"), budget);
+        try (var image = new RandomAccessFile(fixture.volume.resolve("disk.img").toFile(), "rw")) {
+            image.setLength(1L << 30);
+        }
+        commitRandom(store, 1, MIB);
+        List<Epoch> epochs = List.of(new Epoch(1), new Epoch(2), new Epoch(3));
+        for (Epoch epoch : epochs) {
+            store.preserveDivergence(epoch, Instant.EPOCH, Map.of("data", fixture.volume));
+        }
+
+        store.divergences().update(List.of());
+        assertThatThrownBy(() -> commitRandom(store, 2, MIB / 4))
+                .hasMessageContaining("its share of the disk");
+
+        store.divergences().update(epochs.subList(0, 2));
+        commitRandom(store, 3, MIB / 4);
     }
 
     private void commitRandom(GenerationStore store, int number, int bytes) throws IOException {
