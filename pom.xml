@@ -28,6 +28,7 @@
     <module>control/raft</module>
     <module>control/store</module>
     <module>control/engines</module>
+    <module>controller</module>
     <module>scheduler</module>
     <module>api</module>
     <module>simulator</module>
@@ -174,6 +175,18 @@
       <dependency>
         <groupId>dev.portolan</groupId>
         <artifactId>portolan-model</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.portolan</groupId>
+        <artifactId>portolan-controller</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.portolan</groupId>
+        <artifactId>portolan-controller</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
         <scope>test</scope>

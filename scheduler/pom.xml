@@ -21,6 +21,10 @@
     </dependency>
     <dependency>
       <groupId>dev.portolan</groupId>
+      <artifactId>portolan-controller</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.portolan</groupId>
       <artifactId>portolan-model</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
@@ -46,6 +50,12 @@
     <dependency>
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.portolan</groupId>
+      <artifactId>portolan-controller</artifactId>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -16,6 +16,8 @@ import dev.portolan.api.kube.protocol.ResponseJson;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.security.UserIdentity;
+import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -45,7 +47,7 @@ import java.util.function.Supplier;
  *
  * <p>Placements are left to the scheduling loop, which deletes them and releases their capacity.
  */
-final class GarbageCollector implements ObjectController, OwnerGraph {
+final class GarbageCollector implements Reconciler<ResourceKey>, OwnerGraph {
     private static final Logger LOG = LoggerFactory.getLogger(GarbageCollector.class);
 
     private static final int MAX_REMEMBERED_OWNERS = 10_000;
@@ -114,14 +116,16 @@ final class GarbageCollector implements ObjectController, OwnerGraph {
     }
 
     @Override
-    public boolean reconcile(ResourceKey key) {
+    public ReconcileResult reconcile(ResourceKey key) {
         // The index may lack dependents of an object that is newer. Its event queues it again.
-        return store.get(key, ReadConsistency.LOCAL)
-                .filter(object ->
-                        !object.isDerived() && !key.type().equals(ResourceType.PLACEMENTS))
-                .filter(object -> !object.revision().isAfter(indexedRevision))
-                .map(object -> perform(object, GarbageRules.decide(object, this)))
-                .orElse(true);
+        boolean done =
+                store.get(key, ReadConsistency.LOCAL)
+                        .filter(object ->
+                                !object.isDerived() && !key.type().equals(ResourceType.PLACEMENTS))
+                        .filter(object -> !object.revision().isAfter(indexedRevision))
+                        .map(object -> perform(object, GarbageRules.decide(object, this)))
+                        .orElse(true);
+        return done ? ReconcileResult.DONE : ReconcileResult.RETRY;
     }
 
     @Override

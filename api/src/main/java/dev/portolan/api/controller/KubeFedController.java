@@ -1,6 +1,8 @@
 package dev.portolan.api.controller;
 
 import dev.portolan.api.kubefed.sync.KubeFedReconciler;
+import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -14,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -23,7 +26,7 @@ import java.util.function.Function;
  * Queues KubeFed's objects for the {@link KubeFedReconciler}: when they change, and when an object
  * changes that their last reconciliation has read.
  */
-final class KubeFedController implements ObjectController {
+final class KubeFedController implements Reconciler<ResourceKey> {
     /** The time after a write in which a Placement may still describe the earlier state. */
     private static final Duration SETTLE_TIME = Duration.ofSeconds(1);
 
@@ -82,25 +85,22 @@ final class KubeFedController implements ObjectController {
     }
 
     @Override
-    public void tick(Consumer<ResourceKey> enqueue) {
-        Instant now = clock.instant();
-        settledAt.forEach((key, time) -> {
-            if (!time.isAfter(now) && settledAt.remove(key, time)) {
-                enqueue.accept(key);
-            }
-        });
-    }
-
-    @Override
-    public boolean reconcile(ResourceKey key) {
+    public ReconcileResult reconcile(ResourceKey key) {
         forgetInputs(key);
+        settledAt.computeIfPresent(key, (_, time) -> time.isAfter(clock.instant()) ? time : null);
         KubeFedReconciler.Outcome outcome =
                 reconciler.reconcile(
                         key, !settledAt.containsKey(key), input -> addInput(key, input));
         if (outcome == KubeFedReconciler.Outcome.WRITTEN) {
             settledAt.put(key, clock.instant().plus(SETTLE_TIME));
         }
-        return outcome != KubeFedReconciler.Outcome.FAILED;
+        ReconcileResult result =
+                outcome == KubeFedReconciler.Outcome.FAILED
+                        ? ReconcileResult.RETRY
+                        : ReconcileResult.DONE;
+        return Optional.ofNullable(settledAt.get(key))
+                .map(time -> result.againAfter(Duration.between(clock.instant(), time)))
+                .orElse(result);
     }
 
     private synchronized List<ResourceKey> readersOf(ResourceKey input) {

@@ -2,6 +2,8 @@ package dev.portolan.api.controller;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
 import dev.portolan.model.access.RuleResolver;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
@@ -26,7 +28,7 @@ import java.util.function.Consumer;
  * clients to read. Authorization does not wait for this: it follows the selectors itself.
  */
 record RoleAggregationController(ResourceStore store, RuleResolver resolver)
-        implements ObjectController {
+        implements Reconciler<ResourceKey> {
 
     private static final Logger LOG = LoggerFactory.getLogger(RoleAggregationController.class);
 
@@ -45,7 +47,7 @@ record RoleAggregationController(ResourceStore store, RuleResolver resolver)
 
     /** Updates every aggregated role. A failure of one does not stop the others. */
     @Override
-    public boolean reconcile(ResourceKey key) {
+    public ReconcileResult reconcile(ResourceKey key) {
         boolean complete = true;
         for (StoredObject role :
                 store.list(ResourceType.CLUSTER_ROLES, Namespace.NONE, ReadConsistency.LOCAL)
@@ -62,7 +64,7 @@ record RoleAggregationController(ResourceStore store, RuleResolver resolver)
                 complete = false;
             }
         }
-        return complete;
+        return complete ? ReconcileResult.DONE : ReconcileResult.RETRY;
     }
 
     /** A conflict needs no retry, because the change that caused it starts another pass. */

@@ -1,6 +1,8 @@
 package dev.portolan.api.controller;
 
 import dev.portolan.api.SystemObjectInitializer;
+import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
@@ -14,7 +16,7 @@ import java.util.function.Consumer;
 
 /** Keeps the ServiceAccount {@code default} in every active namespace. */
 record ServiceAccountController(ResourceStore store, SystemObjectInitializer initializer)
-        implements ObjectController {
+        implements Reconciler<ResourceKey> {
 
     @Override
     public List<ResourceType> types() {
@@ -32,7 +34,7 @@ record ServiceAccountController(ResourceStore store, SystemObjectInitializer ini
     }
 
     @Override
-    public boolean reconcile(ResourceKey account) {
+    public ReconcileResult reconcile(ResourceKey account) {
         if (store.get(account, ReadConsistency.LOCAL).isEmpty()) {
             store.get(
                             ResourceKey.of(ResourceType.NAMESPACES, account.namespace().name()),
@@ -40,6 +42,6 @@ record ServiceAccountController(ResourceStore store, SystemObjectInitializer ini
                     .filter(namespace -> !namespace.content().has("metadata", "deletionTimestamp"))
                     .ifPresent(initializer::ensureDefaultServiceAccount);
         }
-        return true;
+        return ReconcileResult.DONE;
     }
 }

@@ -3,8 +3,8 @@ package dev.portolan.api.kube;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.api.controller.ApiControllers;
-import dev.portolan.model.control.Leadership;
+import dev.portolan.control.store.log.LeadershipNotifier;
+import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -12,6 +12,7 @@ import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceType;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -30,23 +31,12 @@ class ApiControllersIT {
 
     private final InProcessApiClient api = new InProcessApiClient(true).withDefaultRoles();
     private final Queue<String> events = new ConcurrentLinkedQueue<>();
-    private volatile Optional<Term> term = Optional.of(new Term(1));
-    private ApiControllers controllers;
+    @AutoClose private final LeadershipNotifier leadership = new LeadershipNotifier();
+    private ControllerRuntime controllers;
 
     @BeforeEach
     void start() {
-        var leadership =
-                new Leadership() {
-                    @Override
-                    public Optional<Term> leaderTerm() {
-                        return term;
-                    }
-
-                    @Override
-                    public void onChange(Runnable listener) {
-                        throw new UnsupportedOperationException();
-                    }
-                };
+        leadership.set(Optional.of(new Term(1)));
         controllers =
                 api.startControllers(
                         leadership,
@@ -54,7 +44,7 @@ class ApiControllersIT {
     }
 
     @AfterEach
-    void stop() throws InterruptedException {
+    void stop() {
         controllers.close();
         api.store().close();
     }
@@ -107,15 +97,13 @@ class ApiControllersIT {
     }
 
     @Test
-    void aNewLeaderCollectsWhatTheOldOneLeft() throws InterruptedException {
-        controllers.close();
-        term = Optional.empty();
-        start();
+    void aNewLeaderCollectsWhatTheOldOneLeft() {
+        leadership.set(Optional.empty());
         create("child", owners(create("owner", "")));
         delete("owner", "Foreground");
         assertThat(names()).containsExactly("child", "owner");
 
-        term = Optional.of(new Term(2));
+        leadership.set(Optional.of(new Term(2)));
 
         awaitNames();
     }

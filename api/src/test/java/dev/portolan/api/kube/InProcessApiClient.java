@@ -12,6 +12,7 @@ import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.schema.KindCatalog;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.security.UserIdentity;
+import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.model.autoscale.ScaleClient;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
@@ -47,15 +48,16 @@ final class InProcessApiClient {
     }
 
     /** Starts the controllers of the leader. The caller closes them. */
-    ApiControllers startControllers(Leadership leadership, EventSink events) {
-        return ApiControllers.start(
-                store,
-                api::handle,
-                new KindCatalog(KindRegistry.federation(), store)::current,
-                leadership,
-                events,
-                InstantSource.system(),
-                new Random(10));
+    ControllerRuntime startControllers(Leadership leadership, EventSink events) {
+        return ControllerRuntime.start(
+                new ControllerRuntime.Ports(store, leadership, events),
+                ApiControllers.of(
+                        store,
+                        api::handle,
+                        new KindCatalog(KindRegistry.federation(), store)::current,
+                        events,
+                        InstantSource.system(),
+                        new Random(10)));
     }
 
     ScaleClient scales() {

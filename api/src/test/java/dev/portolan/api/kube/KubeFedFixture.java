@@ -3,7 +3,7 @@ package dev.portolan.api.kube;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.api.controller.ApiControllers;
+import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
 
@@ -29,7 +29,7 @@ abstract class KubeFedFixture {
                     + " 'image': 'i'}]}}}}";
 
     final InProcessApiClient api = new InProcessApiClient(true).withDefaultRoles();
-    private final ApiControllers controllers =
+    private final ControllerRuntime controllers =
             api.startControllers(Leadership.always(new Term(1)), (_, _, _, _) -> {});
 
     @BeforeEach

@@ -37,7 +37,11 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -58,19 +62,21 @@ class ArchitectureTest {
     private static final Map<String, Set<String>> ALLOWED_DEPENDENCIES =
             Map.ofEntries(
                     Map.entry("model", Set.of()),
-                    Map.entry("scheduler", Set.of("model")),
+                    Map.entry("controller", Set.of("model")),
+                    Map.entry("scheduler", Set.of("model", "controller")),
                     Map.entry("discovery", Set.of("model")),
-                    Map.entry("dns", Set.of("model", "discovery")),
-                    Map.entry("replication", Set.of("model")),
+                    Map.entry("dns", Set.of("model", "controller", "discovery")),
+                    Map.entry("replication", Set.of("model", "controller")),
                     Map.entry("control", Set.of("model")),
-                    Map.entry("members", Set.of("model")),
-                    Map.entry("api", Set.of("model")),
+                    Map.entry("members", Set.of("model", "controller")),
+                    Map.entry("api", Set.of("model", "controller")),
                     Map.entry("config", Set.of("model")),
                     Map.entry("simulator", Set.of("model", "api", "control")),
                     Map.entry(
                             "daemon",
                             Set.of(
                                     "model",
+                                    "controller",
                                     "scheduler",
                                     "discovery",
                                     "dns",
@@ -192,6 +198,23 @@ class ArchitectureTest {
                                 .or(calls(Math.class, "random"))
                                 .or(calls(ThreadLocalRandom.class, "current")))
                 .because("the same input must give the same plan")
+                .check(CLASSES);
+    }
+
+    @Test
+    void reconcilersHaveNoThreadOrSleep() {
+        noClasses()
+                .that()
+                .implement("dev.portolan.controller.Reconciler")
+                .should()
+                .dependOnClassesThat(
+                        are(
+                                Thread.class,
+                                Executors.class,
+                                TimeUnit.class,
+                                LockSupport.class,
+                                Semaphore.class))
+                .because("the controller runtime owns threads and time")
                 .check(CLASSES);
     }
 

@@ -4,6 +4,8 @@ import dev.portolan.api.SystemObjectInitializer;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.control.engines.ControlNode;
+import dev.portolan.controller.Controller;
+import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.daemon.telemetry.NodeTelemetry;
 import dev.portolan.dns.names.GlobalNameStatusController;
 import dev.portolan.members.FederationUid;
@@ -16,6 +18,7 @@ import dev.portolan.members.view.ResourceMetricsReader;
 import dev.portolan.model.autoscale.ScaleClient;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.control.EventSink;
 import dev.portolan.model.rebalance.RebalancePreview;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -23,7 +26,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoreException;
-import dev.portolan.replication.controller.ReplicationController;
+import dev.portolan.replication.controller.ReplicationControllers;
 import dev.portolan.scheduler.loop.SchedulingLoopDriver;
 import dev.portolan.scheduler.loop.rebalancing.RebalanceController;
 
@@ -31,6 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -145,11 +150,8 @@ final class LeaderLoops implements AutoCloseable {
                 .filter(_ -> control.leadership().leaderTerm().isPresent());
     }
 
-    /**
-     * Starts the autoscaling loop, which needs the API and so starts after the others. The caller
-     * closes it.
-     */
-    AutoscalingLoop startAutoscaling(ScaleClient scales) {
+    /** Returns the autoscaling controller, which needs the API and so starts after the others. */
+    Controller<ResourceKey> autoscaling(ScaleClient scales) {
         Duration period = environment.timing().members().autoscalingPeriod();
         var ports =
                 new AutoscalingLoop.Ports(
@@ -160,7 +162,7 @@ final class LeaderLoops implements AutoCloseable {
                         () -> runningMembers.map(MembersRuntime::workloads).orElse(Map.of()),
                         new ResourceMetricsReader(this::link, period.dividedBy(2)),
                         environment.clock());
-        return AutoscalingLoop.start(ports, period);
+        return AutoscalingLoop.of(ports, period);
     }
 
     /** Returns the means to reach a member for a user's request, on any node. */
@@ -191,19 +193,6 @@ final class LeaderLoops implements AutoCloseable {
                 control.requireSecretKeys();
             }
             placementDriver.start();
-            lifecycle.add(
-                    "names",
-                    GlobalNameStatusController.start(
-                            control.store(), control.leadership(), environment.clock()));
-            lifecycle.add(
-                    "rebalance",
-                    RebalanceController.start(
-                            control.store(),
-                            control.committer(),
-                            control.leadership(),
-                            telemetry.events(),
-                            rebalanceAdvice,
-                            environment.clock()));
             MembersRuntime members =
                     lifecycle.add(
                             "members",
@@ -219,16 +208,8 @@ final class LeaderLoops implements AutoCloseable {
             members.startRollouts(limitedStore);
             runningMembers = Optional.of(members);
             lifecycle.add(
-                    "replication",
-                    ReplicationController.start(
-                            control.store(),
-                            members.port(),
-                            control.epochs(),
-                            placementDriver,
-                            control.leadership(),
-                            telemetry.events(),
-                            environment.timing().replication(),
-                            environment.clock()));
+                    "controllers",
+                    ControllerRuntime.start(telemetry.controllerPorts(), controllers(members)));
             started.complete(null);
         } catch (RuntimeException | InterruptedException e) {
             if (closed) {
@@ -237,6 +218,21 @@ final class LeaderLoops implements AutoCloseable {
                 started.completeExceptionally(e);
             }
         }
+    }
+
+    private List<Controller<?>> controllers(MembersRuntime members) {
+        ResourceStore store = control.store();
+        EventSink events = telemetry.events();
+        InstantSource clock = environment.clock();
+        var volumes =
+                new ReplicationControllers.Ports(
+                        store, members.port(), control.epochs(), placementDriver, events, clock);
+        List<Controller<?>> controllers = new ArrayList<>(members.controllers());
+        controllers.addAll(ReplicationControllers.of(volumes, environment.timing().replication()));
+        controllers.add(GlobalNameStatusController.of(store, clock));
+        controllers.add(
+                RebalanceController.of(store, control.committer(), events, rebalanceAdvice, clock));
+        return controllers;
     }
 
     /**

@@ -29,6 +29,8 @@ import dev.portolan.api.security.ServiceAccountTokens;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.control.engines.ControlNode;
 import dev.portolan.control.store.QuotaEnforcer;
+import dev.portolan.controller.Controller;
+import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.daemon.diff.DiffRoute;
 import dev.portolan.daemon.telemetry.AdmissionMetrics;
 import dev.portolan.daemon.telemetry.NodeTelemetry;
@@ -60,6 +62,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -291,20 +294,20 @@ public final class PortolanNode implements AutoCloseable {
                                 clock,
                                 environment.random(),
                                 new ProtocolMount(PullProtocol.PREFIX, agents::handle)));
+        List<Controller<?>> controllers =
+                new ArrayList<>(
+                        ApiControllers.of(
+                                store,
+                                api.router(),
+                                kinds::current,
+                                telemetry.events(),
+                                clock,
+                                environment.random()));
+        controllers.add(
+                loops.autoscaling(new ScaleSubresourceClient(store, api.router(), kinds::current)));
         lifecycle.add(
-                "controllers",
-                ApiControllers.start(
-                        store,
-                        api.router(),
-                        kinds::current,
-                        control.leadership(),
-                        telemetry.events(),
-                        clock,
-                        environment.random()));
-        lifecycle.add(
-                "autoscaling",
-                loops.startAutoscaling(
-                        new ScaleSubresourceClient(store, api.router(), kinds::current)));
+                "api-controllers",
+                ControllerRuntime.start(telemetry.controllerPorts(), controllers));
         GrpcApiServer grpc =
                 lifecycle.add(
                         "grpc",

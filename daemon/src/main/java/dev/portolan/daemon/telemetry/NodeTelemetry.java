@@ -6,6 +6,7 @@ import dev.portolan.api.listener.ServingEndpoint;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.control.engines.ControlNode;
 import dev.portolan.control.store.InterceptedStore;
+import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.members.apply.MemberWriteObserver;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.placement.PlacementDecider;
@@ -123,6 +124,12 @@ public final class NodeTelemetry implements AutoCloseable {
     /** Wraps a scheduler to time its decisions. */
     public PlacementDecider timed(PlacementDecider decider) {
         return placement.timed(decider);
+    }
+
+    /** Returns the ports under which controllers run and are measured. */
+    public ControllerRuntime.Ports controllerPorts() {
+        return new ControllerRuntime.Ports(
+                control.store(), control.leadership(), events(), registry);
     }
 
     public MemberWriteObserver memberWrites() {

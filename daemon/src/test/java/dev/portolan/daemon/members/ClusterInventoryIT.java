@@ -9,10 +9,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.control.store.InMemoryStore;
+import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.members.apply.MemberWriteObserver;
 import dev.portolan.members.runtime.MembersRuntime;
+import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
@@ -49,18 +51,26 @@ class ClusterInventoryIT {
     private final ApiOnlyMember fra = new ApiOnlyMember("fra");
     private final ApiOnlyMember lon = new ApiOnlyMember("lon");
     private final List<String> events = new CopyOnWriteArrayList<>();
+    private final Leadership leadership = Leadership.always(new Term(3));
+    private final EventSink sink =
+            (object, _, reason, _) -> events.add(object.key().name() + " " + reason);
     private final MembersRuntime runtime =
             MembersRuntime.start(
                     federation,
-                    Leadership.always(new Term(3)),
-                    (object, _, reason, _) -> events.add(object.key().name() + " " + reason),
+                    leadership,
+                    sink,
                     MemberWriteObserver.NONE,
                     MembersOptions.DEMO,
                     new FederationUid("the-federation"),
                     InstantSource.system());
+    private final ControllerRuntime controllers =
+            ControllerRuntime.start(
+                    new ControllerRuntime.Ports(federation, leadership, sink),
+                    runtime.controllers());
 
     @AfterEach
     void stop() {
+        controllers.close();
         runtime.close();
         fra.close();
         lon.close();

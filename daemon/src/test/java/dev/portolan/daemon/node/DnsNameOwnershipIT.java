@@ -8,6 +8,7 @@ import dev.portolan.api.kube.protocol.StatusCause;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.control.store.InMemoryStore;
+import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.discovery.names.GlobalNamesBuilder;
 import dev.portolan.dns.names.GlobalNameStatusController;
 import dev.portolan.dns.names.GlobalNameValidator;
@@ -205,8 +206,10 @@ final class DnsNameOwnershipIT {
                                                                                 "cluster",
                                                                                 "fra"))))));
         try (var _ =
-                GlobalNameStatusController.start(
-                        store, Leadership.always(new Term(1)), () -> Instant.EPOCH)) {
+                ControllerRuntime.start(
+                        new ControllerRuntime.Ports(
+                                store, Leadership.always(new Term(1)), (_, _, _, _) -> {}),
+                        List.of(GlobalNameStatusController.of(store, () -> Instant.EPOCH)))) {
             awaitStatus(loser, "False", "Conflict", "belongs to namespace z");
             awaitStatus(unreadable, "False", "Invalid");
             awaitStatus(tooManyMembers, "False", "at most 256");

@@ -1,5 +1,10 @@
 package dev.portolan.members.autoscale;
 
+import static dev.portolan.controller.Controller.Concurrency.PER_NAMESPACE;
+
+import dev.portolan.controller.Controller;
+import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
 import dev.portolan.members.observe.MemberWorkloads;
 import dev.portolan.model.autoscale.ScaleClient;
 import dev.portolan.model.cluster.ClusterName;
@@ -7,7 +12,10 @@ import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.view.ResourceMetricsSource;
 
 import org.slf4j.Logger;
@@ -15,17 +23,22 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The leader's loop for HorizontalPodAutoscalers and ScalingSchedules. It runs one pass in each
- * period, on a thread of its own, until it is closed. Each term starts without history.
+ * The leader's loop for HorizontalPodAutoscalers and ScalingSchedules. Once such an object exists,
+ * it runs one pass in each period. Each term starts without history.
  */
-public final class AutoscalingLoop implements AutoCloseable {
+public final class AutoscalingLoop implements Reconciler<ResourceKey> {
     private static final Logger LOG = LoggerFactory.getLogger(AutoscalingLoop.class);
+
+    /** The key that stands for all autoscalers, which share one reading of the members' usage. */
+    private static final ResourceKey ALL_AUTOSCALERS =
+            ResourceKey.of(ResourceType.AUTOSCALERS, "*");
 
     /**
      * The collaborators of the loop.
@@ -46,58 +59,44 @@ public final class AutoscalingLoop implements AutoCloseable {
     private final Duration period;
     private final SkippedObjectReporter skipped;
     private final Map<String, AutoscalerReconciler> reconcilers = new ConcurrentHashMap<>();
-    private final Thread thread = Thread.ofVirtual().name("autoscaling").unstarted(this::run);
-    private Optional<Term> previousTerm = Optional.empty();
-    private volatile boolean closed;
+    private final Term term;
 
-    private AutoscalingLoop(Ports ports, Duration period) {
+    private AutoscalingLoop(Ports ports, Duration period, Term term) {
         this.ports = ports;
         this.period = period;
+        this.term = term;
         skipped =
                 new SkippedObjectReporter(
                         ports.events(),
                         (key, cause) -> LOG.warn("event=set-aside object=\"{}\"", key, cause));
     }
 
-    public static AutoscalingLoop start(Ports ports, Duration period) {
-        var loop = new AutoscalingLoop(ports, period);
-        loop.thread.start();
-        return loop;
-    }
-
     /**
-     * Runs a pass if this node leads. The first call of a term does not, so that the informer
-     * caches can fill.
+     * Returns the controller. Its first pass waits for one period, so that the informer caches can
+     * fill.
      */
-    private void tick() throws InterruptedException {
-        Optional<Term> term = ports.leadership().leaderTerm();
-        if (!term.equals(previousTerm)) {
-            previousTerm = term;
-            reconcilers.clear();
-        } else if (term.isPresent()) {
-            new AutoscalingPass(ports, reconcilers, skipped).run(term.get(), period);
-        }
-    }
-
-    private void run() {
-        try {
-            while (!closed) {
-                try {
-                    tick();
-                } catch (RuntimeException e) {
-                    LOG.warn("event=autoscaling-failed", e);
-                }
-                Thread.sleep(period);
-            }
-        } catch (InterruptedException e) {
-            LOG.debug("event=autoscaling-stopped");
-        }
+    public static Controller<ResourceKey> of(Ports ports, Duration period) {
+        return Controller.of(
+                        "autoscaling",
+                        PER_NAMESPACE,
+                        term -> new AutoscalingLoop(ports, period, term))
+                .withBatchDelay(period)
+                .withMaxBackoff(period);
     }
 
     @Override
-    public void close() throws InterruptedException {
-        closed = true;
-        thread.interrupt();
-        thread.join();
+    public List<ResourceType> types() {
+        return List.of(ResourceType.AUTOSCALERS, ResourceType.SCALING_SCHEDULES);
+    }
+
+    @Override
+    public void observe(WatchEvent event, Consumer<ResourceKey> enqueue) {
+        enqueue.accept(ALL_AUTOSCALERS);
+    }
+
+    @Override
+    public ReconcileResult reconcile(ResourceKey allAutoscalers) throws InterruptedException {
+        new AutoscalingPass(ports, reconcilers, skipped).run(term, period);
+        return ReconcileResult.after(period);
     }
 }

@@ -1,13 +1,20 @@
 package dev.portolan.members.connect;
 
+import static dev.portolan.controller.Controller.Concurrency.PER_KEY;
+
+import dev.portolan.controller.Controller;
+import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.EventSink;
-import dev.portolan.model.control.Leadership;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
 
@@ -17,15 +24,16 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
- * The leader's loop that renews the ServiceAccount tokens of the members that it connects to
- * directly (push mode). If a member's agent opens the connection (pull mode), the agent renews the
- * token. The old token stays valid until it expires, so a renewal that fails halfway loses nothing.
+ * The reconciler that renews the ServiceAccount tokens of the members that it connects to directly
+ * (push mode). If a member's agent opens the connection (pull mode), the agent renews the token.
+ * The old token stays valid until it expires, so a renewal that fails halfway loses nothing.
  */
-public final class TokenRenewal {
+public final class TokenRenewal implements Reconciler<ResourceKey> {
     /**
      * The requested token lifetime. After an outage of two thirds of it, a member may have to join
      * again.
@@ -38,54 +46,60 @@ public final class TokenRenewal {
 
     private final ResourceStore store;
     private final MemberConnectionRegistry connections;
-    private final Leadership leadership;
+
     private final EventSink events;
     private final InstantSource clock;
-    private final Map<ClusterName, Instant> retryAfter = new HashMap<>();
 
-    public TokenRenewal(
+    private TokenRenewal(
             ResourceStore store,
             MemberConnectionRegistry connections,
-            Leadership leadership,
             EventSink events,
             InstantSource clock) {
         this.store = store;
         this.connections = connections;
-        this.leadership = leadership;
         this.events = events;
         this.clock = clock;
     }
 
-    /** Runs until the thread is interrupted. */
-    public void run() {
-        try {
-            while (true) {
-                Thread.sleep(INTERVAL);
-                retryAfter.values().removeIf(clock.instant()::isAfter);
-                for (ClusterName name : connections.names()) {
-                    if (leadership.leaderTerm().isPresent()
-                            && !retryAfter.containsKey(name)
-                            && connections.find(name).orElse(null)
-                                    instanceof MemberConnectionRegistry.Open open) {
-                        checkMember(name, open.connection());
-                    }
-                }
-            }
-        } catch (InterruptedException e) {
-            LOG.debug("event=token-renewal-stopped");
+    public static Controller<ResourceKey> of(
+            ResourceStore store,
+            MemberConnectionRegistry connections,
+            EventSink events,
+            InstantSource clock) {
+        return Controller.of(
+                        "member-tokens",
+                        PER_KEY,
+                        _ -> new TokenRenewal(store, connections, events, clock))
+                .withBatchDelay(INTERVAL);
+    }
+
+    @Override
+    public List<ResourceType> types() {
+        return List.of(ResourceType.MEMBER_CLUSTERS);
+    }
+
+    @Override
+    public void observe(WatchEvent event, Consumer<ResourceKey> enqueue) {
+        if (event.type() == WatchEvent.Type.ADDED) {
+            enqueue.accept(event.object().key());
         }
     }
 
-    private void checkMember(ClusterName name, MemberConnection connection) {
-        try {
-            store.get(MemberCluster.key(name), ReadConsistency.LOCAL)
-                    .ifPresent(member -> renewIfDue(member, connection));
-        } catch (RuntimeException e) {
-            LOG.warn("event=token-not-checked member={}", name, e);
+    @Override
+    public ReconcileResult reconcile(ResourceKey key) {
+        Optional<StoredObject> member = store.get(key, ReadConsistency.LOCAL);
+        if (member.isEmpty()) {
+            return ReconcileResult.DONE;
         }
+        boolean failed =
+                connections.find(new ClusterName(key.name())).orElse(null)
+                                instanceof MemberConnectionRegistry.Open open
+                        && !renewIfDue(member.get(), open.connection());
+        return ReconcileResult.after(failed ? RETRY_DELAY : INTERVAL);
     }
 
-    private void renewIfDue(StoredObject stored, MemberConnection connection) {
+    /** Returns false after a failure. */
+    private boolean renewIfDue(StoredObject stored, MemberConnection connection) {
         try {
             MemberCluster member = MemberCluster.read(stored.content());
             member.spec()
@@ -93,9 +107,8 @@ public final class TokenRenewal {
                     .flatMap(reference -> store.get(reference.key(), ReadConsistency.LOCAL))
                     .filter(this::isDue)
                     .ifPresent(secret -> renew(secret, connection));
-        } catch (
-                RuntimeException e) { // one member's failure must not end the renewal of the others
-            retryAfter.put(connection.member(), clock.instant().plus(RETRY_DELAY));
+            return true;
+        } catch (RuntimeException e) {
             LOG.warn(
                     "event=token-not-renewed member={} reason=\"{}\"",
                     connection.member(),
@@ -105,6 +118,7 @@ public final class TokenRenewal {
                     EventSink.Severity.Warning,
                     "TokenNotRenewed",
                     e.getMessage() + "; if this lasts, run `portolan join` again");
+            return false;
         }
     }
 

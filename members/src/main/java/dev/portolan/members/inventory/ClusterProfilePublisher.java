@@ -1,14 +1,16 @@
 package dev.portolan.members.inventory;
 
+import static dev.portolan.controller.Controller.Concurrency.PER_NAMESPACE;
+
+import dev.portolan.controller.Controller;
+import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
 import dev.portolan.members.InventoryOptions;
 import dev.portolan.members.MembersOptions;
-import dev.portolan.members.connect.LoopDebouncer;
 import dev.portolan.members.connect.MemberAccess;
-import dev.portolan.members.connect.StoreChangeSignal;
 import dev.portolan.model.cluster.ConnectionMode;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.EventSink;
-import dev.portolan.model.control.Leadership;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -16,10 +18,8 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
-import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.resource.Write;
-import dev.portolan.model.resource.WriteOutcome;
+import dev.portolan.model.resource.WatchEvent;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,13 +33,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Gatherers;
+import java.util.function.Consumer;
 
 /**
- * The leader's loop that keeps one ClusterProfile for each member. It is level-triggered, and every
+ * The reconciler that keeps one ClusterProfile for each member. It is level-triggered, and every
  * write has a revision precondition. A change of only a member's Secret shows at the next resync.
  */
-public final class ClusterProfilePublisher implements Runnable {
+public final class ClusterProfilePublisher implements Reconciler<ResourceKey> {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterProfilePublisher.class);
 
     private static final List<ResourceType> WATCHED_TYPES =
@@ -48,11 +48,13 @@ public final class ClusterProfilePublisher implements Runnable {
                     ResourceType.CLUSTER_PROFILES,
                     ResourceType.NAMESPACES);
 
-    /** Writes that share one log entry. */
-    private static final int BATCH_SIZE = 32;
+    /** The key that stands for all profiles. */
+    private static final ResourceKey INVENTORY = ResourceKey.of(ResourceType.CLUSTER_PROFILES, "*");
+
+    private static final Duration BATCH_DELAY = Duration.ofMillis(500);
 
     private final ResourceStore store;
-    private final Leadership leadership;
+
     private final EventSink events;
     private final InventoryOptions options;
     private final Duration resyncInterval;
@@ -65,54 +67,37 @@ public final class ClusterProfilePublisher implements Runnable {
 
     private record EndpointSource(String endpoint, ResourceKey secret, Revision revision) {}
 
-    public ClusterProfilePublisher(
-            ResourceStore store,
-            Leadership leadership,
-            EventSink events,
-            MembersOptions options,
-            InstantSource clock) {
+    private ClusterProfilePublisher(
+            ResourceStore store, EventSink events, MembersOptions options, InstantSource clock) {
         this.store = store;
-        this.leadership = leadership;
+
         this.events = events;
         this.options = options.inventory();
         this.resyncInterval = options.resyncInterval();
         this.clock = clock;
     }
 
-    /** Runs until it is interrupted. */
+    public static Controller<ResourceKey> of(
+            ResourceStore store, EventSink events, MembersOptions options, InstantSource clock) {
+        return Controller.of(
+                        "cluster-profiles",
+                        PER_NAMESPACE,
+                        _ -> new ClusterProfilePublisher(store, events, options, clock))
+                .withBatchDelay(BATCH_DELAY);
+    }
+
     @Override
-    public void run() {
-        var debouncer = new LoopDebouncer(Duration.ofMillis(100), Duration.ofSeconds(2));
-        try (var changes = new StoreChangeSignal(store, WATCHED_TYPES, _ -> true)) {
-            leadership.onChange(changes::raise);
-            while (true) {
-                changes.await(resyncInterval);
-                debouncer.beforePass();
-                if (leadership.leaderTerm().isPresent()) {
-                    tryPublish();
-                }
-                debouncer.afterPass();
-            }
-        } catch (InterruptedException e) {
-            LOG.debug("event=profile-publisher-stopped");
-        }
+    public List<ResourceType> types() {
+        return WATCHED_TYPES;
     }
 
-    private void tryPublish() {
-        try {
-            publish();
-        } catch (StoreException e) {
-            LOG.warn(
-                    "event=profiles-not-written reason={} message=\"{}\"",
-                    e.reason(),
-                    e.getMessage());
-        } catch (RuntimeException e) {
-            LOG.error("event=profiles-not-written", e);
-        }
+    @Override
+    public void observe(WatchEvent event, Consumer<ResourceKey> enqueue) {
+        enqueue.accept(INVENTORY);
     }
 
-    /** Runs one pass. A conflict ends it; the change that caused the conflict starts the next. */
-    void publish() {
+    @Override
+    public ReconcileResult reconcile(ResourceKey inventory) {
         var namespace = ResourceKey.of(ResourceType.NAMESPACES, options.namespace().name());
         var diff =
                 ClusterProfileDiff.between(
@@ -122,12 +107,7 @@ public final class ClusterProfilePublisher implements Runnable {
                         options,
                         clock.instant());
         reportBlocked(diff.blocked());
-        for (List<Write> batch :
-                diff.writes().stream().gather(Gatherers.windowFixed(BATCH_SIZE)).toList()) {
-            if (!(store.write(batch) instanceof WriteOutcome.Written)) {
-                return;
-            }
-        }
+        return ReconcileResult.write(diff.writes()).againAfter(resyncInterval);
     }
 
     private List<ClusterProfileDiff.Member> readMembers() {

@@ -1,5 +1,6 @@
 package dev.portolan.members.runtime;
 
+import dev.portolan.controller.Controller;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.members.apply.MemberWriteObserver;
@@ -23,6 +24,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoreException;
@@ -44,8 +46,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * The entry point of member cluster management on a control node. Every node keeps connections to
- * all members. The leader also runs a {@link MemberSession} for each member, reports status, and
- * renews tokens. {@link #close} stops the threads and waits for them.
+ * all members. The leader also runs a {@link MemberSession} for each member, and reports status.
+ * {@link #close} stops the threads and waits for them.
  */
 public final class MembersRuntime implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MembersRuntime.class);
@@ -116,22 +118,7 @@ public final class MembersRuntime implements AutoCloseable {
         loops.addAll(
                 List.of(
                         Thread.ofVirtual().name("members-changes").start(this::watchStore),
-                        Thread.ofVirtual().name("members-reporter").start(reporter::run),
-                        Thread.ofVirtual()
-                                .name("members-profiles")
-                                .start(
-                                        new ClusterProfilePublisher(
-                                                store, leadership, events, options, clock)),
-                        Thread.ofVirtual()
-                                .name("members-tokens")
-                                .start(
-                                        new TokenRenewal(
-                                                        store,
-                                                        connections,
-                                                        leadership,
-                                                        events,
-                                                        clock)
-                                                ::run)));
+                        Thread.ofVirtual().name("members-reporter").start(reporter::run)));
     }
 
     /** Starts the background threads and returns without waiting for any member. */
@@ -164,6 +151,13 @@ public final class MembersRuntime implements AutoCloseable {
                         clock);
         rollouts = Optional.of(controller);
         loops.add(Thread.ofVirtual().name("members-rollouts").start(controller::run));
+    }
+
+    /** Returns the controllers that publish the members' profiles and renew their tokens. */
+    public List<Controller<ResourceKey>> controllers() {
+        return List.of(
+                ClusterProfilePublisher.of(store, events, options, clock),
+                TokenRenewal.of(store, connections, events, clock));
     }
 
     /** Returns the port through which other modules read and write objects in member clusters. */

@@ -1,5 +1,7 @@
 package dev.portolan.replication.controller;
 
+import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
@@ -19,8 +21,8 @@ import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
 import dev.portolan.model.volume.DrillResult;
@@ -40,90 +42,88 @@ import dev.portolan.replication.view.ApplicationViewReader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Executes the steps of drills. Each application's drills have a thread and a view of their own, so
- * they never delay its lease or its failover. {@link DrillSweeper} removes their objects. It keeps
- * no state, so a new leader continues where the previous one stopped.
+ * Executes the steps of drills, and ends the operations whose application does not exist. The key
+ * is the application. Its drills have a worker and a view of their own, so they never delay its
+ * lease or its failover. {@link DrillSweeper} removes their objects. It keeps no state, so a new
+ * leader continues where the previous one stopped.
  */
-final class DrillRunner {
+final class DrillRunner implements Reconciler<ResourceKey> {
     private static final Logger LOG = LoggerFactory.getLogger(DrillRunner.class);
 
     private final ResourceStore store;
     private final MemberPort members;
     private final ApplicationViewReader reader;
-    private final DrillSweeper sweeper;
     private final EventSink events;
-    private final Executor workers;
     private final InstantSource clock;
+    private final Duration interval;
+    private final Term term;
     private final OperationStatusWriter writer;
-    private final Set<ResourceKey> inFlight = ConcurrentHashMap.newKeySet();
 
     DrillRunner(
-            ResourceStore store,
-            MemberPort members,
+            ReplicationControllers.Ports ports,
             ApplicationViewReader reader,
-            DrillSweeper sweeper,
-            EventSink events,
-            Executor workers,
-            InstantSource clock) {
-        this.store = store;
-        this.members = members;
+            Duration interval,
+            Term term) {
+        store = ports.store();
+        members = ports.members();
+        events = ports.events();
+        clock = ports.clock();
         this.reader = reader;
-        this.sweeper = sweeper;
-        this.events = events;
-        this.workers = workers;
-        this.clock = clock;
+        this.interval = interval;
+        this.term = term;
         writer = new OperationStatusWriter(store, events);
     }
 
-    /**
-     * Starts the next step for each application that has a drill among the unfinished operations.
-     */
-    void advance(List<RecoveryOperation> operations, Term term) {
-        for (RecoveryOperation operation : operations) {
-            ResourceKey application = operation.applicationKey();
-            if (operation.isDrill() && inFlight.add(application)) {
-                workers.execute(() -> advanceLogged(application, term));
-            }
-        }
+    @Override
+    public List<ResourceType> types() {
+        return List.of(ResourceType.RECOVERY_OPERATIONS);
     }
 
-    private void advanceLogged(ResourceKey application, Term term) {
-        try {
-            Optional<StoredObject> stored = store.get(application, ReadConsistency.LOCAL);
-            if (stored.isPresent()) {
-                advance(stored.get(), term);
-            }
-        } catch (StoreException e) {
-            LOG.info(
-                    "event=drill-step-failed application=\"{}\" reason=\"{}\"",
-                    application,
-                    e.getMessage());
-        } catch (InterruptedException | RejectedExecutionException e) {
-            LOG.debug("event=drill-step-interrupted application=\"{}\"", application);
-        } finally {
-            inFlight.remove(application);
-        }
+    @Override
+    public void observe(WatchEvent event, Consumer<ResourceKey> enqueue) {
+        enqueue.accept(RecoveryOperation.read(event.object().content()).applicationKey());
     }
 
-    private void advance(StoredObject application, Term term) throws InterruptedException {
-        List<RecoveryOperation> drills =
-                reader.unfinishedOperations(application.key().namespace()).stream()
-                        .filter(operation ->
-                                operation.isDrill()
-                                        && operation.applicationKey().equals(application.key()))
+    @Override
+    public ReconcileResult reconcile(ResourceKey key) throws InterruptedException {
+        List<RecoveryOperation> operations =
+                reader.unfinishedOperations(key.namespace()).stream()
+                        .filter(operation -> operation.applicationKey().equals(key))
                         .toList();
+        if (operations.isEmpty()) {
+            return ReconcileResult.DONE;
+        }
+        List<RecoveryOperation> drills =
+                operations.stream().filter(RecoveryOperation::isDrill).toList();
+        Optional<StoredObject> application = store.get(key, ReadConsistency.LOCAL);
+        if (application.isEmpty()) {
+            writer.write(
+                    OperationDecider.failAll(
+                            operations,
+                            "NotFound",
+                            "namespace "
+                                    + key.namespace()
+                                    + " has no ProtectedApplication "
+                                    + key.name(),
+                            clock.instant()));
+        } else if (!drills.isEmpty()) {
+            advance(application.get(), drills);
+        }
+        return ReconcileResult.after(interval);
+    }
+
+    private void advance(StoredObject application, List<RecoveryOperation> drills)
+            throws InterruptedException {
         try {
             if (application.content().has("metadata", "deletionTimestamp")) {
                 writer.write(
@@ -139,13 +139,12 @@ final class DrillRunner {
                             .view();
             Optional<RecoveryOperation> running =
                     drills.stream().filter(drill -> drill.drillMember().isPresent()).findFirst();
-            running.ifPresent(drill -> advance(drill, view, Optional.empty(), term));
+            running.ifPresent(drill -> advance(drill, view, Optional.empty()));
             // One pending drill per step, so that each sees the outcome of the last.
             drills.stream()
                     .filter(drill -> drill.drillMember().isEmpty())
                     .findFirst()
-                    .ifPresent(drill ->
-                            advance(drill, view, running.map(RecoveryOperation::name), term));
+                    .ifPresent(drill -> advance(drill, view, running.map(RecoveryOperation::name)));
         } catch (DocumentException | IllegalArgumentException e) {
             writer.write(
                     OperationDecider.failAll(
@@ -153,12 +152,11 @@ final class DrillRunner {
         }
     }
 
-    private void advance(
-            RecoveryOperation drill, ApplicationView view, Optional<String> other, Term term) {
+    private void advance(RecoveryOperation drill, ApplicationView view, Optional<String> other) {
         Optional<Document> workload = template(view.application().workloadKey());
         Status next =
                 DrillDecider.decide(drill, view, workload, other, clock.instant())
-                        .orElseGet(() -> step(drill, view, workload.orElseThrow(), term));
+                        .orElseGet(() -> step(drill, view, workload.orElseThrow()));
         // The application gets the result first, because nothing repeats a step of an ended
         // operation.
         boolean hasNewResult = next.drill().isPresent() && drill.status().drill().isEmpty();
@@ -168,13 +166,11 @@ final class DrillRunner {
         }
     }
 
-    private Status step(
-            RecoveryOperation drill, ApplicationView view, Document template, Term term) {
+    private Status step(RecoveryOperation drill, ApplicationView view, Document template) {
         ClusterName member = drill.drillMember().orElseThrow();
         return switch (overridden(template, view, member)) {
             case OverrideResult.Failed failed -> blocked(drill, failed.message());
-            case OverrideResult.Applied(Document workload) ->
-                    step(drill, view, workload, member, term);
+            case OverrideResult.Applied(Document workload) -> step(drill, view, workload, member);
         };
     }
 
@@ -197,11 +193,7 @@ final class DrillRunner {
     }
 
     private Status step(
-            RecoveryOperation drill,
-            ApplicationView view,
-            Document workload,
-            ClusterName member,
-            Term term) {
+            RecoveryOperation drill, ApplicationView view, Document workload, ClusterName member) {
         try {
             DrillObjects found = observe(drill, member, view);
             DrillProgress.Step step =
@@ -216,8 +208,6 @@ final class DrillRunner {
             return step.status();
         } catch (MemberException e) {
             return blocked(drill, String.valueOf(e.getMessage()));
-        } finally {
-            sweeper.watch(member);
         }
     }
 

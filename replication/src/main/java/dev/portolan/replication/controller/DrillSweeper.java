@@ -1,7 +1,9 @@
 package dev.portolan.replication.controller;
 
+import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
@@ -10,10 +12,11 @@ import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.VolumeDrill;
+import dev.portolan.replication.ReplicationOptions;
 import dev.portolan.replication.drill.DrillManifests;
 
 import org.slf4j.Logger;
@@ -25,78 +28,79 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /**
  * Deletes every VolumeDrill whose operation is not running, with the objects that it owns. No other
  * code cleans up after a drill, so a crash, a deletion or an outage needs no case of its own.
  *
- * <p>A member that has a drill is checked on every call, and the others once a minute. Each has its
- * own thread. Thread-safe.
+ * <p>The key is the member. One that has a drill is checked at every step, and the others once a
+ * minute.
  */
-final class DrillSweeper {
+final class DrillSweeper implements Reconciler<ResourceKey> {
     private static final Logger LOG = LoggerFactory.getLogger(DrillSweeper.class);
     private static final Duration FULL_SWEEP_INTERVAL = Duration.ofMinutes(1);
 
     private final ResourceStore store;
     private final MemberPort members;
-    private final Executor workers;
     private final InstantSource clock;
-    private final Set<ClusterName> due = ConcurrentHashMap.newKeySet();
-    private final Set<ClusterName> inFlight = ConcurrentHashMap.newKeySet();
+    private final ReplicationOptions options;
+    private final Term term;
 
-    /** Owned by the thread that calls {@link #sweep}. */
-    private Instant lastFullSweep = Instant.EPOCH;
+    /** A step that is in flight while its operation changes may create objects until this time. */
+    private final Map<ClusterName, Instant> activeUntil = new ConcurrentHashMap<>();
 
-    DrillSweeper(ResourceStore store, MemberPort members, Executor workers, InstantSource clock) {
-        this.store = store;
-        this.members = members;
-        this.workers = workers;
-        this.clock = clock;
+    DrillSweeper(ReplicationControllers.Ports ports, ReplicationOptions options, Term term) {
+        store = ports.store();
+        members = ports.members();
+        clock = ports.clock();
+        this.options = options;
+        this.term = term;
     }
 
-    /** Notes that the member may have a drill. */
-    void watch(ClusterName member) {
-        due.add(member);
+    @Override
+    public List<ResourceType> types() {
+        return List.of(ResourceType.MEMBER_CLUSTERS, ResourceType.RECOVERY_OPERATIONS);
     }
 
-    void sweep(Term term) {
-        Instant now = clock.instant();
-        if (Duration.between(lastFullSweep, now).abs().compareTo(FULL_SWEEP_INTERVAL) > 0) {
-            store
-                    .list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, ReadConsistency.LOCAL)
-                    .items()
-                    .stream()
-                    .filter(member ->
-                            member.content().items("status", "apis").stream()
-                                    .anyMatch(api -> api.asText().equals(VolumeDrill.API)))
-                    .forEach(member -> watch(new ClusterName(member.key().name())));
-            lastFullSweep = now;
-        }
-        for (ClusterName member : Set.copyOf(due)) {
-            if (inFlight.add(member)) {
-                due.remove(member);
-                workers.execute(() -> sweep(member, term));
-            }
+    @Override
+    public void observe(WatchEvent event, Consumer<ResourceKey> enqueue) {
+        StoredObject object = event.object();
+        if (object.key().type().equals(ResourceType.RECOVERY_OPERATIONS)) {
+            RecoveryOperation.read(object.content())
+                    .drillMember()
+                    .ifPresent(member -> {
+                        activeUntil.put(
+                                member,
+                                clock.instant().plus(options.memberTimeout().multipliedBy(2)));
+                        enqueue.accept(MemberCluster.key(member));
+                    });
+        } else if (event.type() == WatchEvent.Type.ADDED) {
+            enqueue.accept(object.key());
         }
     }
 
-    private void sweep(ClusterName member, Term term) {
-        try {
-            for (Document drill :
-                    members.list(member, VolumeDrill.TYPE, Namespace.NONE, Map.of())) {
-                watch(member);
-                if (!isRunning(drill, member)) {
-                    remove(drill, member, term);
-                }
-            }
-        } catch (MemberException | StoreException e) {
-            LOG.info("event=drill-sweep-failed member={} reason=\"{}\"", member, e.getMessage());
-        } finally {
-            inFlight.remove(member);
+    @Override
+    public ReconcileResult reconcile(ResourceKey key) {
+        var member = new ClusterName(key.name());
+        Optional<StoredObject> stored = store.get(key, ReadConsistency.LOCAL);
+        if (stored.isEmpty()) {
+            activeUntil.remove(member);
+            return ReconcileResult.DONE;
         }
+        MemberCluster cluster = MemberCluster.read(stored.get().content());
+        List<Document> drills =
+                cluster.lacksApi(VolumeDrill.API)
+                        ? List.of()
+                        : members.list(member, VolumeDrill.TYPE, Namespace.NONE, Map.of());
+        drills.stream()
+                .filter(drill -> !isRunning(drill, member))
+                .forEach(drill -> remove(drill, member));
+        boolean isActive =
+                !drills.isEmpty()
+                        || clock.instant().isBefore(activeUntil.getOrDefault(member, Instant.MIN));
+        return ReconcileResult.after(isActive ? options.reconcileInterval() : FULL_SWEEP_INTERVAL);
     }
 
     private boolean isRunning(Document drill, ClusterName member) {
@@ -113,7 +117,7 @@ final class DrillSweeper {
     }
 
     /** Deletes the pods first, because the NetworkPolicy must outlast them. */
-    private void remove(Document drill, ClusterName member, Term term) {
+    private void remove(Document drill, ClusterName member) {
         List<Document> pods =
                 members.list(
                         member,

@@ -1,19 +1,18 @@
 package dev.portolan.replication.controller;
 
+import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.StoreException;
-import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.volume.EpochStore;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.GroupName;
@@ -24,57 +23,68 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
-import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Deletes the VolumeGroups that were left on members which were unreachable when their application
  * was deleted or scaled down. Only a released grant justifies that: a missing application alone
  * does not, because a control cluster that was restored from a backup may lack it.
  */
-final class ReleasedGroupSweeper {
+final class ReleasedGroupSweeper implements Reconciler<ResourceKey> {
     private static final Logger LOG = LoggerFactory.getLogger(ReleasedGroupSweeper.class);
 
     private final ResourceStore store;
     private final MemberPort members;
     private final EpochStore epochs;
+    private final InstantSource clock;
     private final Duration readyFor;
+    private final Duration interval;
+    private final Term term;
 
     /**
      * @param readyFor the time for which a member must have been ready. A former primary needs it
      *     to lose its copy of the workload, which would start on stale volumes without the fence.
      */
     ReleasedGroupSweeper(
-            ResourceStore store, MemberPort members, EpochStore epochs, Duration readyFor) {
-        this.store = store;
-        this.members = members;
-        this.epochs = epochs;
+            ReplicationControllers.Ports ports, Duration readyFor, Duration interval, Term term) {
+        store = ports.store();
+        members = ports.members();
+        epochs = ports.epochs();
+        clock = ports.clock();
         this.readyFor = readyFor;
+        this.interval = interval;
+        this.term = term;
     }
 
-    /** Sweeps all members, one after another. A failure waits for the next sweep. */
-    void sweep(Term term, Instant now) {
-        for (StoredObject stored :
-                store.list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, ReadConsistency.LOCAL)
-                        .items()) {
-            try {
-                MemberCluster member = MemberCluster.read(stored.content());
-                if (!member.lacksApi(VolumeGroup.API) && member.hasBeenReadyFor(readyFor, now)) {
-                    sweep(member.name(), term);
-                }
-            } catch (MemberException
-                    | StoreException
-                    | DocumentException
-                    | IllegalArgumentException e) {
-                LOG.info(
-                        "event=sweep-failed member={} reason=\"{}\"",
-                        stored.key().name(),
-                        e.getMessage());
-            }
+    @Override
+    public List<ResourceType> types() {
+        return List.of(ResourceType.MEMBER_CLUSTERS);
+    }
+
+    @Override
+    public void observe(WatchEvent event, Consumer<ResourceKey> enqueue) {
+        enqueue.accept(event.object().key());
+    }
+
+    @Override
+    public ReconcileResult reconcile(ResourceKey key) {
+        Optional<MemberCluster> member =
+                store.get(key, ReadConsistency.LOCAL)
+                        .map(stored -> MemberCluster.read(stored.content()));
+        if (member.isEmpty() || member.get().lacksApi(VolumeGroup.API)) {
+            return ReconcileResult.DONE;
         }
+        if (member.get().hasBeenReadyFor(readyFor, clock.instant())) {
+            sweep(member.get().name());
+        }
+        return ReconcileResult.after(interval);
     }
 
-    private void sweep(ClusterName member, Term term) {
+    private void sweep(ClusterName member) {
         for (Document object :
                 members.list(member, ResourceType.VOLUME_GROUPS, Namespace.NONE, Map.of())) {
             VolumeGroup.Spec spec = VolumeGroup.read(object).spec();

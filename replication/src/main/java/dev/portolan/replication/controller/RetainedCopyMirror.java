@@ -1,22 +1,22 @@
 package dev.portolan.replication.controller;
 
-import com.google.common.collect.Sets;
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Table;
 
+import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.Term;
-import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.StoreException;
-import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.SystemObjects;
+import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.RecoveryOperation;
@@ -29,21 +29,21 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
  * Mirrors the members' RetainedCopies into the control cluster, and passes requests the other way:
- * a person's wish to purge, and the generations that running Restores need. An unreachable member
- * keeps its objects.
+ * a person's wish to purge, and the generations that running Restores need. The key is the member.
+ * An unreachable one keeps its objects.
  */
-final class RetainedCopyMirror {
+final class RetainedCopyMirror implements Reconciler<ResourceKey> {
     private static final Logger LOG = LoggerFactory.getLogger(RetainedCopyMirror.class);
 
     /** Bounds what one member can add to the store. */
@@ -54,46 +54,71 @@ final class RetainedCopyMirror {
 
     private final ResourceStore store;
     private final MemberPort members;
+    private final ApplicationViewReader reader;
+    private final InstantSource clock;
+    private final Duration interval;
+    private final Term term;
 
-    RetainedCopyMirror(ResourceStore store, MemberPort members) {
-        this.store = store;
-        this.members = members;
+    /** The control cluster's copies, by the key of their member. Guarded by itself. */
+    private final Table<ResourceKey, String, RetainedCopy> mirrored = HashBasedTable.create();
+
+    RetainedCopyMirror(
+            ReplicationControllers.Ports ports,
+            ApplicationViewReader reader,
+            Duration interval,
+            Term term) {
+        store = ports.store();
+        members = ports.members();
+        clock = ports.clock();
+        this.reader = reader;
+        this.interval = interval;
+        this.term = term;
     }
 
-    /** Mirrors all members, one after another. A failure waits for the next round. */
-    void run(List<RecoveryOperation> operations, Term term, Instant now) {
-        Map<ClusterName, MemberCluster> clusters = new HashMap<>();
-        list(ResourceType.MEMBER_CLUSTERS, MemberCluster::read)
-                .forEach(member -> clusters.put(member.name(), member));
-        Map<ClusterName, List<RetainedCopy>> mirrored =
-                list(ResourceType.RETAINED_COPIES, RetainedCopy::read).stream()
-                        .collect(Collectors.groupingBy(copy -> copy.status().member()));
-        var round = new Round(clusters, operations, term, now);
-        for (ClusterName name : Sets.union(clusters.keySet(), mirrored.keySet())) {
-            MemberCluster member = clusters.get(name);
-            List<RetainedCopy> known = mirrored.getOrDefault(name, List.of());
-            try {
-                if (member == null || member.lacksApi(RetainedCopy.API)) {
-                    known.forEach(this::forget);
-                } else if (member.isReady()) {
-                    mirror(name, known, round);
+    @Override
+    public List<ResourceType> types() {
+        return List.of(ResourceType.RETAINED_COPIES, ResourceType.MEMBER_CLUSTERS);
+    }
+
+    @Override
+    public void observe(WatchEvent event, Consumer<ResourceKey> enqueue) {
+        if (event.object().key().type().equals(ResourceType.RETAINED_COPIES)) {
+            RetainedCopy copy = RetainedCopy.read(event.object().content());
+            ResourceKey member = MemberCluster.key(copy.status().member());
+            synchronized (mirrored) {
+                mirrored.column(copy.name()).clear();
+                if (event.type() != WatchEvent.Type.DELETED) {
+                    mirrored.put(member, copy.name(), copy);
                 }
-            } catch (MemberException | StoreException | DocumentException e) {
-                LOG.info(
-                        "event=retained-copies-not-mirrored member={} reason=\"{}\"",
-                        name,
-                        e.getMessage());
             }
+            enqueue.accept(member);
+        } else if (event.type() != WatchEvent.Type.MODIFIED) {
+            enqueue.accept(event.object().key());
         }
     }
 
-    private record Round(
-            Map<ClusterName, MemberCluster> clusters,
-            List<RecoveryOperation> operations,
-            Term term,
-            Instant now) {}
+    @Override
+    public ReconcileResult reconcile(ResourceKey key) {
+        List<RetainedCopy> known;
+        synchronized (mirrored) {
+            known = List.copyOf(mirrored.row(key).values());
+        }
+        Optional<MemberCluster> member = findMember(key);
+        if (member.isEmpty() || member.get().lacksApi(RetainedCopy.API)) {
+            known.forEach(this::forget);
+        } else if (member.get().isReady()) {
+            mirror(member.get().name(), known);
+        }
+        return member.isEmpty() ? ReconcileResult.DONE : ReconcileResult.after(interval);
+    }
 
-    private void mirror(ClusterName member, List<RetainedCopy> known, Round round) {
+    private Optional<MemberCluster> findMember(ResourceKey key) {
+        return store.get(key, ReadConsistency.LOCAL)
+                .map(stored -> MemberCluster.read(stored.content()));
+    }
+
+    private void mirror(ClusterName member, List<RetainedCopy> known) {
+        Map<Namespace, List<RecoveryOperation>> operations = new HashMap<>();
         Map<String, RetainedCopy> unseen =
                 known.stream().collect(Collectors.toMap(RetainedCopy::name, copy -> copy));
         List<RetainedCopy> found =
@@ -109,16 +134,20 @@ final class RetainedCopyMirror {
                     new RetainedCopy.Spec(
                             copy.spec().purge()
                                     || mirror.filter(stored -> stored.spec().purge()).isPresent(),
-                            transferOf(copy, round));
-            if (copy.status().keepUntil().plus(ABANDONED_AFTER).isBefore(round.now())) {
-                members.delete(member, copy.key(), round.term());
+                            transferOf(
+                                    copy,
+                                    operations.computeIfAbsent(
+                                            copy.group().namespace(),
+                                            reader::unfinishedOperations)));
+            if (copy.status().keepUntil().plus(ABANDONED_AFTER).isBefore(clock.instant())) {
+                members.delete(member, copy.key(), term);
             } else if (mirror.isEmpty()) {
-                create(copy, round.now());
+                create(copy, clock.instant());
             } else if (!wanted.equals(copy.spec())) {
                 members.apply(
                         member,
                         new RetainedCopy(copy.name(), wanted, copy.status()).specDocument(),
-                        round.term());
+                        term);
                 LOG.info(
                         "event=retained-copy-updated copy={} member={} purge={}",
                         copy.name(),
@@ -158,8 +187,9 @@ final class RetainedCopyMirror {
     }
 
     /** Returns the transfer that the oldest running Restore from this copy needs. */
-    private Optional<RetainedCopy.Transfer> transferOf(RetainedCopy copy, Round round) {
-        for (RecoveryOperation operation : round.operations()) {
+    private Optional<RetainedCopy.Transfer> transferOf(
+            RetainedCopy copy, List<RecoveryOperation> operations) {
+        for (RecoveryOperation operation : operations) {
             for (var chosen : operation.status().restorePoints().entrySet()) {
                 if (operation.namespace().equals(copy.group().namespace())
                         && chosen.getValue()
@@ -174,7 +204,8 @@ final class RetainedCopyMirror {
                     return operation
                             .status()
                             .target()
-                            .map(round.clusters()::get)
+                            .map(MemberCluster::key)
+                            .flatMap(this::findMember)
                             .flatMap(primary -> receiverOf(primary, group))
                             .map(to ->
                                     new RetainedCopy.Transfer(chosen.getValue().generation(), to));
@@ -193,21 +224,5 @@ final class RetainedCopyMirror {
                                 primary.name(),
                                 status.agentAddress(primary),
                                 status.receiverPort()));
-    }
-
-    /**
-     * Lists a type, without the objects that cannot be read; their own controllers report those.
-     */
-    private <T> List<T> list(ResourceType type, Function<Document, T> reader) {
-        List<T> objects = new ArrayList<>();
-        for (StoredObject stored :
-                store.list(type, Namespace.NONE, ReadConsistency.LOCAL).items()) {
-            try {
-                objects.add(reader.apply(stored.content()));
-            } catch (DocumentException e) {
-                LOG.debug("event=unreadable object=\"{}\"", stored.key());
-            }
-        }
-        return objects;
     }
 }

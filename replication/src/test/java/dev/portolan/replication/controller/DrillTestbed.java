@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.controller.VirtualTimeDriver;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.placement.PlacementPreview;
@@ -25,11 +27,10 @@ import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.VolumeDrill;
+import dev.portolan.replication.ReplicationOptions;
 import dev.portolan.replication.drill.DrillObjects;
+import dev.portolan.replication.fake.BreakableStore;
 import dev.portolan.replication.fake.FakeEpochs;
-import dev.portolan.replication.fake.SingleWriteStore;
-import dev.portolan.replication.view.ApplicationViewReader;
-import dev.portolan.replication.view.PlacementVerdictCache;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -39,8 +40,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
 /**
@@ -57,7 +56,7 @@ final class DrillTestbed implements MemberPort, AutoCloseable {
     private static final ClusterName LON = new ClusterName("lon");
     private static final Term TERM = new Term(1);
 
-    final SingleWriteStore store = new SingleWriteStore();
+    final BreakableStore store = new BreakableStore();
     final List<String> events = new ArrayList<>();
 
     /** The kinds that lon was asked to create (+) and delete (-), in order. */
@@ -69,10 +68,7 @@ final class DrillTestbed implements MemberPort, AutoCloseable {
 
     private final Map<ResourceKey, Document> lon = new ConcurrentSkipListMap<>();
     private final FakeEpochs epochs = new FakeEpochs();
-    private final ExecutorService requests = Executors.newVirtualThreadPerTaskExecutor();
-    private final ApplicationViewReader reader;
-    private DrillSweeper sweeper;
-    private DrillRunner runner;
+    private VirtualTimeDriver driver;
 
     DrillTestbed() {
         for (ClusterName member : List.of(FRA, LON)) {
@@ -104,15 +100,7 @@ final class DrillTestbed implements MemberPort, AutoCloseable {
                         """));
         addGroup("data", 0);
         addGroup("data.1", 1);
-        reader =
-                new ApplicationViewReader(
-                        store,
-                        this,
-                        epochs,
-                        new PlacementVerdictCache(
-                                _ -> new PlacementPreview.NotSelected("no policy"), () -> now),
-                        requests,
-                        Duration.ofSeconds(5));
+
         changeLeader();
     }
 
@@ -146,25 +134,30 @@ final class DrillTestbed implements MemberPort, AutoCloseable {
     }
 
     void changeLeader() {
-        sweeper = new DrillSweeper(store, this, Runnable::run, () -> now);
-        runner =
-                new DrillRunner(
+        EventSink sink = (_, _, reason, _) -> events.add(reason);
+        var ports =
+                new ReplicationControllers.Ports(
                         store,
                         this,
-                        reader,
-                        sweeper,
-                        (_, _, reason, _) -> events.add(reason),
-                        Runnable::run,
+                        epochs,
+                        _ -> new PlacementPreview.NotSelected("no policy"),
+                        sink,
                         () -> now);
+        driver =
+                new VirtualTimeDriver(
+                        store,
+                        TERM,
+                        sink,
+                        ReplicationControllers.of(ports, ReplicationOptions.DEFAULTS).stream()
+                                .filter(controller -> controller.name().startsWith("drill"))
+                                .toList());
     }
 
     /** Lets time pass, and runs the controller until it has nothing left to do. */
     void run(int seconds) {
         now = now.plusSeconds(seconds);
-        for (int round = 0; round < 5; round++) {
-            runner.advance(reader.unfinishedOperations(Namespace.NONE), TERM);
-            sweeper.sweep(TERM);
-        }
+        driver.skip(Duration.ofSeconds(seconds));
+        driver.advance(ReplicationOptions.DEFAULTS.reconcileInterval().multipliedBy(5));
     }
 
     /** Stores an operation with further spec fields in single quotes, and runs the controller. */
@@ -288,6 +281,6 @@ final class DrillTestbed implements MemberPort, AutoCloseable {
 
     @Override
     public void close() {
-        requests.close();
+        store.close();
     }
 }

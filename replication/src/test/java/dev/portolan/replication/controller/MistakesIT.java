@@ -450,7 +450,7 @@ class MistakesIT {
 
     @Test
     void anUnexpectedExceptionDoesNotEndTheController() {
-        federation.breakNextList(ResourceType.PROTECTED_APPLICATIONS);
+        federation.breakNextList(ResourceType.RECOVERY_OPERATIONS);
 
         federation.request("move", "'type': 'Relocate', 'target': 'nowhere'");
 

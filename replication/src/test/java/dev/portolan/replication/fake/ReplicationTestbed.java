@@ -4,8 +4,10 @@ import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.fixture.MemberClusterFixture;
@@ -36,7 +38,7 @@ import dev.portolan.replication.agent.AgentPorts;
 import dev.portolan.replication.agent.PauseBarrier;
 import dev.portolan.replication.agent.VolumeAgent;
 import dev.portolan.replication.agent.VolumeAgentOptions;
-import dev.portolan.replication.controller.ReplicationController;
+import dev.portolan.replication.controller.ReplicationControllers;
 import dev.portolan.replication.lease.VolumeLease;
 import dev.portolan.replication.mover.PeerAuthority;
 
@@ -71,7 +73,7 @@ public final class ReplicationTestbed implements AutoCloseable {
     private final InstantSource clock = InstantSource.system();
     private final PeerAuthority authority = PeerAuthority.create(clock.instant());
     private final Path root;
-    private final SingleWriteStore store = new SingleWriteStore();
+    private final BreakableStore store = new BreakableStore();
     private final FakeEpochs epochs = new FakeEpochs();
     private final Map<ClusterName, FakeVolumeMember> members = new LinkedHashMap<>();
     private final Map<ClusterName, VolumeAgent> agents = new LinkedHashMap<>();
@@ -79,7 +81,7 @@ public final class ReplicationTestbed implements AutoCloseable {
     private final List<String> events = new ArrayList<>();
     private final Set<String> withoutDefaultClass = new HashSet<>();
     private final Map<ClusterName, String> refusals = new ConcurrentHashMap<>();
-    private ReplicationController controller;
+    private ControllerRuntime controller;
 
     public ReplicationTestbed(Path root, String... names) throws Exception {
         this.root = root;
@@ -232,23 +234,28 @@ public final class ReplicationTestbed implements AutoCloseable {
         if (controller != null) {
             controller.close();
         }
-        controller =
-                ReplicationController.start(
+        EventSink sink = (_, _, reason, message) -> recordEvent(reason + ": " + message);
+        var ports =
+                new ReplicationControllers.Ports(
                         store,
                         new FakeVolumeMemberPort(members),
                         epochs,
-                        manifest -> preview(),
-                        Leadership.always(new Term(term)),
-                        (object, severity, reason, message) -> recordEvent(reason + ": " + message),
-                        new ReplicationOptions(
-                                Duration.ofMillis(200),
-                                Duration.ofMillis(50),
-                                Duration.ofMillis(200),
-                                Duration.ofSeconds(2),
-                                Duration.ofSeconds(5),
-                                Duration.ofMillis(500),
-                                Duration.ofSeconds(30)),
+                        _ -> preview(),
+                        sink,
                         clock);
+        var options =
+                new ReplicationOptions(
+                        Duration.ofMillis(200),
+                        Duration.ofMillis(50),
+                        Duration.ofMillis(200),
+                        Duration.ofSeconds(2),
+                        Duration.ofSeconds(5),
+                        Duration.ofMillis(500),
+                        Duration.ofSeconds(30));
+        controller =
+                ControllerRuntime.start(
+                        new ControllerRuntime.Ports(store, Leadership.always(new Term(term)), sink),
+                        ReplicationControllers.of(ports, options));
     }
 
     /** Makes a scheduler filter reject a member. A new leader sees that at once. */
@@ -449,5 +456,6 @@ public final class ReplicationTestbed implements AutoCloseable {
             controller.close();
         }
         agents.values().forEach(VolumeAgent::close);
+        store.close();
     }
 }

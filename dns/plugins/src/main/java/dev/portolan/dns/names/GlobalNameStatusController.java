@@ -1,32 +1,36 @@
 package dev.portolan.dns.names;
 
+import static dev.portolan.controller.Controller.Concurrency.PER_NAMESPACE;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.controller.Controller;
+import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
 import dev.portolan.discovery.names.GlobalNamesBuilder;
 import dev.portolan.discovery.names.NameRefusal;
-import dev.portolan.model.control.Leadership;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
-import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.resource.Write;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -37,9 +41,11 @@ import java.util.stream.Collectors;
  *
  * <p>Name servers never read the condition, so a late or forged status changes no answer.
  */
-public final class GlobalNameStatusController implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(GlobalNameStatusController.class);
-    private static final Duration INTERVAL = Duration.ofSeconds(1);
+public final class GlobalNameStatusController implements Reconciler<ResourceKey> {
+    /** The key that stands for all names, since a change of one can free or take any other. */
+    private static final ResourceKey ALL_NAMES = ResourceKey.of(ResourceType.GLOBAL_NAMES, "*");
+
+    private static final Duration BATCH_DELAY = Duration.ofSeconds(1);
 
     /** The write limit per namespace and pass, so that one namespace cannot starve the others. */
     private static final int MAX_WRITES_PER_NAMESPACE = 100;
@@ -49,95 +55,60 @@ public final class GlobalNameStatusController implements AutoCloseable {
     /** The inputs that determine an object's status. */
     private record StatusInputs(Revision revision, List<NameRefusal> refusals) {}
 
-    private final ResourceStore store;
     private final GlobalNameValidator validator;
-    private final Leadership leadership;
     private final InstantSource clock;
-    private final Thread thread = Thread.ofVirtual().name("dns-name-status").unstarted(this::run);
-    private volatile boolean closed;
 
-    /**
-     * The inputs for which each object's status is known to be correct. Confined to the
-     * controller's thread.
-     */
+    /** The inputs for which each object's status is known to be correct. */
     private Map<ResourceKey, StatusInputs> upToDate = Map.of();
 
-    private GlobalNameStatusController(
-            ResourceStore store, Leadership leadership, InstantSource clock) {
-        this.store = store;
+    private GlobalNameStatusController(ResourceStore store, InstantSource clock) {
         this.validator = new GlobalNameValidator(store);
-        this.leadership = leadership;
         this.clock = clock;
     }
 
-    /** Starts the controller on its own thread. */
-    public static GlobalNameStatusController start(
-            ResourceStore store, Leadership leadership, InstantSource clock) {
-        var controller = new GlobalNameStatusController(store, leadership, clock);
-        controller.thread.start();
-        return controller;
+    public static Controller<ResourceKey> of(ResourceStore store, InstantSource clock) {
+        return Controller.of(
+                        "dns-names",
+                        PER_NAMESPACE,
+                        _ -> new GlobalNameStatusController(store, clock))
+                .withBatchDelay(BATCH_DELAY);
     }
 
     @Override
-    public void close() throws InterruptedException {
-        closed = true;
-        thread.interrupt();
-        thread.join();
+    public List<ResourceType> types() {
+        return GlobalNamesBuilder.TYPES;
     }
 
-    private void run() {
-        while (!closed) {
-            try {
-                if (leadership.leaderTerm().isPresent()) {
-                    reconcile();
-                }
-            } catch (RuntimeException e) {
-                LOG.warn("event=dns-name-status-failed", e);
-            }
-            try {
-                Thread.sleep(INTERVAL);
-            } catch (InterruptedException e) {
-                return;
-            }
-        }
+    @Override
+    public void observe(WatchEvent event, Consumer<ResourceKey> enqueue) {
+        enqueue.accept(ALL_NAMES);
     }
 
-    private void reconcile() {
+    /** The writes of a pass start the next one, which takes those beyond the limit. */
+    @Override
+    public ReconcileResult reconcile(ResourceKey allNames) {
         GlobalNameValidator.Snapshot snapshot = validator.snapshot();
         Map<ResourceKey, StatusInputs> next = new HashMap<>();
-        Map<Namespace, Integer> writes = new HashMap<>();
+        Map<Namespace, Integer> counts = new HashMap<>();
+        List<Write> writes = new ArrayList<>();
         for (StoredObject object : snapshot.objects()) {
             ResourceKey key = object.key();
-            if (closed || leadership.leaderTerm().isEmpty()) {
-                return;
-            }
             var inputs = new StatusInputs(object.revision(), snapshot.names().refusals(key));
             if (inputs.equals(upToDate.get(key))
                     || !GlobalNamesBuilder.CLAIM_TYPES.contains(key.type())) {
                 next.put(key, inputs);
-            } else if (writes.getOrDefault(key.namespace(), 0) < MAX_WRITES_PER_NAMESPACE) {
+            } else if (counts.getOrDefault(key.namespace(), 0) < MAX_WRITES_PER_NAMESPACE) {
                 Document desired = withStatus(object, inputs.refusals(), clock.instant());
                 if (desired.isSameJson(object.content())) {
                     next.put(key, inputs);
                 } else {
-                    writes.merge(key.namespace(), 1, Integer::sum);
-                    write(object, desired);
+                    counts.merge(key.namespace(), 1, Integer::sum);
+                    writes.add(Write.update(key, desired, object.revision()));
                 }
             }
         }
         upToDate = next;
-    }
-
-    /** The next pass repeats a write that conflicts or fails. */
-    private void write(StoredObject object, Document desired) {
-        try {
-            store.write(Write.update(object.key(), desired, object.revision()));
-        } catch (StoreException e) {
-            LOG.warn(
-                    "event=dns-name-status-unwritten object={} reason={}",
-                    object.key(),
-                    e.reason());
-        }
+        return ReconcileResult.write(writes);
     }
 
     private static Document withStatus(

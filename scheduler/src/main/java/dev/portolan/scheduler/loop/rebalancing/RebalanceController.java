@@ -1,9 +1,12 @@
 package dev.portolan.scheduler.loop.rebalancing;
 
+import static dev.portolan.controller.Controller.Concurrency.PER_NAMESPACE;
+
+import dev.portolan.controller.Controller;
+import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.EventSink;
-import dev.portolan.model.control.Leadership;
-import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
@@ -18,8 +21,8 @@ import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
 import dev.portolan.scheduler.loop.commit.PlacementRenderer;
@@ -37,110 +40,79 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
- * The controller for {@link Rebalance} objects. On the leader, it polls them once per second and
- * commits the next wave of moves. Like any scheduling decision, a move is checked against capacity
- * at commit, recorded as an event, and added to the placement's history.
+ * The controller for {@link Rebalance} objects. On the leader, it commits one wave of moves after
+ * another. Like any scheduling decision, a move is checked against capacity at commit, recorded as
+ * an event, and added to the placement's history.
  */
-public final class RebalanceController implements AutoCloseable {
+public final class RebalanceController implements Reconciler<ResourceKey> {
     private static final Logger LOG = LoggerFactory.getLogger(RebalanceController.class);
-    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
+    /** The shortest time between two waves, and between two checks of a running one. */
+    private static final Duration STEP_INTERVAL = Duration.ofSeconds(1);
 
     private final ResourceStore store;
     private final PlanCommitter committer;
-    private final Leadership leadership;
+
     private final EventSink events;
     private final RebalancePreview planner;
     private final InstantSource clock;
-    private final SkippedObjectReporter skipped;
-    private final Thread thread;
+    private final Term term;
 
     private RebalanceController(
             ResourceStore store,
             PlanCommitter committer,
-            Leadership leadership,
             EventSink events,
             RebalancePreview planner,
-            InstantSource clock) {
+            InstantSource clock,
+            Term term) {
         this.store = store;
         this.committer = committer;
-        this.leadership = leadership;
         this.events = events;
-        this.skipped =
-                new SkippedObjectReporter(
-                        events,
-                        (key, cause) -> LOG.warn("event=set-aside object=\"{}\"", key, cause));
         this.planner = planner;
         this.clock = clock;
-        this.thread = Thread.ofVirtual().name("rebalance").unstarted(this::run);
+        this.term = term;
     }
 
-    public static RebalanceController start(
+    public static Controller<ResourceKey> of(
             ResourceStore store,
             PlanCommitter committer,
-            Leadership leadership,
             EventSink events,
             RebalancePreview planner,
             InstantSource clock) {
-        RebalanceController driver =
-                new RebalanceController(store, committer, leadership, events, planner, clock);
-        driver.thread.start();
-        return driver;
+        return Controller.of(
+                        "rebalance",
+                        PER_NAMESPACE,
+                        term ->
+                                new RebalanceController(
+                                        store, committer, events, planner, clock, term))
+                .withBatchDelay(STEP_INTERVAL);
     }
 
     @Override
-    public void close() {
-        thread.interrupt();
-        try {
-            if (!thread.join(CLOSE_TIMEOUT)) {
-                LOG.warn("event=rebalance-lingers");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+    public List<ResourceType> types() {
+        return List.of(ResourceType.REBALANCES);
     }
 
-    private void run() {
-        try {
-            while (true) {
-                Thread.sleep(POLL_INTERVAL);
-                try {
-                    leadership.leaderTerm().ifPresent(this::reconcileAll);
-                } catch (StoreException e) {
-                    LOG.info("event=rebalance-later message=\"{}\"", e.getMessage());
-                } catch (RuntimeException e) {
-                    LOG.error("event=rebalance-failed", e);
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+    @Override
+    public void observe(WatchEvent event, Consumer<ResourceKey> enqueue) {
+        enqueue.accept(event.object().key());
     }
 
-    private void reconcileAll(Term term) {
-        for (StoredObject object :
-                store.list(ResourceType.REBALANCES, Namespace.NONE, ReadConsistency.LOCAL)
-                        .items()) {
-            try {
-                reconcile(object, term);
-            } catch (StoreException e) {
-                throw e;
-            } catch (RuntimeException e) {
-                skipped.report(object, e);
-            }
-        }
+    @Override
+    public ReconcileResult reconcile(ResourceKey key) {
+        return store.get(key, ReadConsistency.LOCAL)
+                .map(this::advance)
+                .orElse(ReconcileResult.DONE);
     }
 
-    private void reconcile(StoredObject object, Term term) {
+    private ReconcileResult advance(StoredObject object) {
         Instant now = clock.instant();
+        Rebalance rebalance = Rebalance.read(object.content());
         Optional<Transition> transition =
-                RebalanceStateMachine.next(
-                        Rebalance.read(object.content()),
-                        this::findPlacement,
-                        planner::propose,
-                        now);
+                RebalanceStateMachine.next(rebalance, this::findPlacement, planner::propose, now);
         if (transition.isPresent() && tryWriteStatus(object, transition.get().status())) {
             LOG.info(
                     "event=rebalance name={} phase={} wave={} message=\"{}\"",
@@ -148,8 +120,18 @@ public final class RebalanceController implements AutoCloseable {
                     transition.get().status().phase(),
                     transition.get().status().waves(),
                     transition.get().status().message());
-            applyWave(transition.get().moves(), object.key().name(), term, now);
+            applyWave(transition.get().moves(), object.key().name(), now);
         }
+        if (transition.isPresent() || rebalance.status().phase() == Rebalance.Phase.Running) {
+            return ReconcileResult.after(STEP_INTERVAL);
+        }
+        return rebalance
+                .spec()
+                .every()
+                .map(interval ->
+                        ReconcileResult.after(
+                                Duration.between(now, rebalance.status().since().plus(interval))))
+                .orElse(ReconcileResult.DONE);
     }
 
     private Optional<Placement> findPlacement(String name) {
@@ -173,7 +155,7 @@ public final class RebalanceController implements AutoCloseable {
                 instanceof WriteOutcome.Written;
     }
 
-    private void applyWave(List<ReplicaMove> moves, String rebalanceName, Term term, Instant now) {
+    private void applyWave(List<ReplicaMove> moves, String rebalanceName, Instant now) {
         Map<ResourceKey, List<ReplicaMove>> byPlacement = new LinkedHashMap<>();
         moves.forEach(move ->
                 byPlacement
@@ -181,16 +163,12 @@ public final class RebalanceController implements AutoCloseable {
                         .add(move));
         byPlacement.forEach((key, placementMoves) ->
                 store.get(key, ReadConsistency.LOCAL)
-                        .ifPresent(stored ->
-                                commitMoves(stored, placementMoves, rebalanceName, term, now)));
+                        .ifPresent(
+                                stored -> commitMoves(stored, placementMoves, rebalanceName, now)));
     }
 
     private void commitMoves(
-            StoredObject stored,
-            List<ReplicaMove> moves,
-            String rebalanceName,
-            Term term,
-            Instant now) {
+            StoredObject stored, List<ReplicaMove> moves, String rebalanceName, Instant now) {
         Placement placement = Placement.read(stored.content());
         Map<ClusterName, Integer> shares = new TreeMap<>();
         Map<ClusterName, Optional<ResourceVector>> requests = new TreeMap<>();

@@ -3,11 +3,11 @@ package dev.portolan.scheduler.loop.rebalancing;
 import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.portolan.control.store.InMemoryStore;
+import dev.portolan.controller.VirtualTimeDriver;
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.control.Leadership;
+import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
@@ -15,6 +15,7 @@ import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.rebalance.ObjectiveValue;
 import dev.portolan.model.rebalance.Rebalance;
 import dev.portolan.model.rebalance.Rebalance.Phase;
+import dev.portolan.model.rebalance.RebalancePreview;
 import dev.portolan.model.rebalance.RebalanceProposal;
 import dev.portolan.model.rebalance.ReplicaMove;
 import dev.portolan.model.resource.Document;
@@ -33,19 +34,20 @@ import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Tests the life cycle of a Rebalance object, with scripted moves in place of the rebalancing
  * algorithm.
  */
-final class RebalanceControllerIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+final class RebalanceControllerTest {
+    private static final Duration WAIT = Duration.ofSeconds(20);
     private static final Namespace SHOP = new Namespace("shop");
     private static final ClusterName FRA = new ClusterName("fra");
     private static final ClusterName LON = new ClusterName("lon");
@@ -56,16 +58,20 @@ final class RebalanceControllerIT {
         ConcurrentLinkedQueue<ReplicaMove> moves =
                 new ConcurrentLinkedQueue<>(List.of(move(1), move(2)));
         List<String> events = new CopyOnWriteArrayList<>();
-        try (InMemoryStore store = new InMemoryStore();
-                RebalanceController controller =
-                        RebalanceController.start(
-                                store,
-                                new UncheckedPlanCommitter(store),
-                                new AlwaysLeader(),
-                                (object, severity, reason, message) -> events.add(message),
-                                budget -> propose(moves.poll()),
-                                InstantSource.system())) {
-            assertThat(controller).isNotNull();
+        try (InMemoryStore store = new InMemoryStore()) {
+            EventSink sink = (_, _, _, message) -> events.add(message);
+            var driver =
+                    new VirtualTimeDriver(
+                            store,
+                            new Term(1),
+                            sink,
+                            List.of(
+                                    RebalanceController.of(
+                                            store,
+                                            new UncheckedPlanCommitter(store),
+                                            sink,
+                                            _ -> propose(moves.poll()),
+                                            () -> Instant.EPOCH)));
             store.write(
                     Write.create(
                             new ResourceKey(ResourceType.DEPLOYMENTS, SHOP, "web"),
@@ -80,16 +86,18 @@ final class RebalanceControllerIT {
                                      "metadata": {"name": "now"}, "spec": {"replicas": 2}}
                                     """)));
 
-            await().atMost(TIMEOUT)
-                    .until(() -> replicasByCluster(store).equals(Map.of(FRA, 2, LON, 1)));
+            driver.advance(WAIT);
+            assertThat(replicasByCluster(store)).isEqualTo(Map.of(FRA, 2, LON, 1));
             assertThat(status(store).phase()).isEqualTo(Phase.Running);
             assertThat(status(store).moving()).containsExactly("shop/web-deployment");
 
             reportReady(store);
-            await().atMost(TIMEOUT).until(() -> replicasByCluster(store).equals(Map.of(LON, 3)));
+            driver.advance(WAIT);
+            assertThat(replicasByCluster(store)).isEqualTo(Map.of(LON, 3));
             reportReady(store);
-            await().atMost(TIMEOUT).until(() -> status(store).phase() == Phase.Done);
+            driver.advance(WAIT);
             assertThat(status(store))
+                    .returns(Phase.Done, Rebalance.Status::phase)
                     .returns(3, Rebalance.Status::moved)
                     .returns(2, Rebalance.Status::waves)
                     .returns("no move is worth what it costs", Rebalance.Status::message);
@@ -97,6 +105,42 @@ final class RebalanceControllerIT {
                     .containsExactly(
                             "rebalance now: 1 from fra to lon", "rebalance now: 2 from fra to lon");
         }
+    }
+
+    @Test
+    void aPeriodicRebalancePlansAgainAfterItsInterval() {
+        List<Long> plannedAtMinutes = new ArrayList<>();
+        var driver = new AtomicReference<VirtualTimeDriver>();
+        try (InMemoryStore store = new InMemoryStore()) {
+            EventSink sink = (_, _, _, _) -> {};
+            RebalancePreview planner =
+                    _ -> {
+                        plannedAtMinutes.add(driver.get().elapsed().toMinutes());
+                        return propose(null);
+                    };
+            driver.set(
+                    new VirtualTimeDriver(
+                            store,
+                            new Term(1),
+                            sink,
+                            List.of(
+                                    RebalanceController.of(
+                                            store,
+                                            new UncheckedPlanCommitter(store),
+                                            sink,
+                                            planner,
+                                            () -> Instant.EPOCH.plus(driver.get().elapsed())))));
+            store.write(
+                    Write.create(
+                            Rebalance.key("hourly"),
+                            Document.parse(
+                                    "{\"metadata\": {\"name\": \"hourly\"}, \"spec\": {\"every\":"
+                                            + " \"PT1H\"}}")));
+
+            driver.get().advance(Duration.ofMinutes(150));
+        }
+
+        assertThat(plannedAtMinutes).containsExactly(0L, 60L, 120L);
     }
 
     @Test
@@ -213,15 +257,5 @@ final class RebalanceControllerIT {
                                 .orElseThrow()
                                 .content())
                 .status();
-    }
-
-    private static final class AlwaysLeader implements Leadership {
-        @Override
-        public Optional<Term> leaderTerm() {
-            return Optional.of(new Term(1));
-        }
-
-        @Override
-        public void onChange(Runnable listener) {}
     }
 }

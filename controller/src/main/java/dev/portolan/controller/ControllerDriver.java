@@ -1,0 +1,249 @@
+package dev.portolan.controller;
+
+import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoreException;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.model.resource.WatchListener;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Timer;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+
+/**
+ * Runs one controller while this node leads. Each term, and each expired watch, starts a session
+ * with a new reconciler and a full list, so no change is missed and a follower holds no state.
+ *
+ * <p>One thread lists and dispatches, and each reconciliation has a virtual thread. All delays run
+ * on the monotonic clock.
+ */
+final class ControllerDriver<K> {
+    private static final Logger LOG = LoggerFactory.getLogger(ControllerDriver.class);
+    private static final Duration RESTART_DELAY = Duration.ofMillis(250);
+
+    private final Controller<K> controller;
+    private final ControllerRuntime.Ports ports;
+    private final Thread dispatcher;
+    private final Timer duration;
+    private final Counter errors;
+    private final long startNanos = System.nanoTime();
+
+    // All guarded by this, whose monitor the dispatcher waits on.
+    private final ReconcileQueue<K> queue;
+    private final Map<K, Thread> workers = new HashMap<>();
+
+    private volatile boolean stopped;
+
+    ControllerDriver(Controller<K> controller, ControllerRuntime.Ports ports) {
+        this.controller = controller;
+        this.ports = ports;
+        queue = new ReconcileQueue<>(controller);
+        dispatcher = Thread.ofVirtual().name(controller.name()).unstarted(this::run);
+        duration =
+                Timer.builder("portolan.controller.reconcile")
+                        .description("Duration of a reconciliation, with its writes.")
+                        .tag("controller", controller.name())
+                        .register(ports.metrics());
+        errors =
+                Counter.builder("portolan.controller.errors")
+                        .description("Reconciliations and writes that failed.")
+                        .tag("controller", controller.name())
+                        .register(ports.metrics());
+    }
+
+    void start() {
+        gauge("depth", "Keys that wait for a worker.", queue::depth);
+        gauge("retrying", "Keys that wait for a retry.", queue::retrying);
+        gauge("overdue", "Reconciliations that still run after their time limit.", queue::overdue);
+        ports.leadership().onChange(this::wake);
+        dispatcher.start();
+    }
+
+    /** Interrupts all threads, and returns them so that the caller can wait for their end. */
+    synchronized List<Thread> stop() {
+        stopped = true;
+        List<Thread> threads = new ArrayList<>(workers.values());
+        threads.add(dispatcher);
+        threads.forEach(Thread::interrupt);
+        return threads;
+    }
+
+    private void gauge(String name, String description, IntSupplier value) {
+        Gauge.builder(
+                        "portolan.controller." + name,
+                        () -> {
+                            synchronized (this) {
+                                return value.getAsInt();
+                            }
+                        })
+                .description(description)
+                .tag("controller", controller.name())
+                .register(ports.metrics());
+    }
+
+    private synchronized void wake() {
+        notifyAll();
+    }
+
+    private void run() {
+        try {
+            while (!stopped) {
+                Term term = awaitTerm();
+                try {
+                    new Session(term).run();
+                } catch (RuntimeException | StackOverflowError e) {
+                    if (!stopped) {
+                        errors.increment();
+                        LOG.warn("event=controller-restarts controller={}", controller.name(), e);
+                    }
+                }
+                if (isLeaderIn(term)) {
+                    Thread.sleep(RESTART_DELAY);
+                }
+            }
+        } catch (InterruptedException e) {
+            LOG.debug("event=controller-stopped controller={}", controller.name());
+        }
+    }
+
+    private synchronized Term awaitTerm() throws InterruptedException {
+        Optional<Term> term = ports.leadership().leaderTerm();
+        while (term.isEmpty()) {
+            wait();
+            term = ports.leadership().leaderTerm();
+        }
+        return term.get();
+    }
+
+    private boolean isLeaderIn(Term term) {
+        return !stopped && ports.leadership().leaderTerm().equals(Optional.of(term));
+    }
+
+    private long nowNanos() {
+        return System.nanoTime() - startNanos;
+    }
+
+    private final class Session implements WatchListener {
+        private final Term term;
+        private final GuardedReconciler<K> reconciler;
+
+        /** Guarded by the driver. */
+        private boolean ended;
+
+        Session(Term term) {
+            this.term = term;
+            reconciler =
+                    new GuardedReconciler<>(
+                            controller, term, ports.store(), ports.events(), errors::increment);
+        }
+
+        void run() throws InterruptedException {
+            try (var _ = listAndWatch()) {
+                dispatch();
+            } finally {
+                synchronized (ControllerDriver.this) {
+                    ended = true;
+                    queue.clear();
+                    workers.values().forEach(Thread::interrupt);
+                }
+            }
+        }
+
+        private ResourceStore.Subscription listAndWatch() {
+            Revision revision = ports.store().revision();
+            for (StoredObject object : reconciler.listAt(revision)) {
+                reconciler.observe(
+                        new WatchEvent(WatchEvent.Type.ADDED, revision, object, Optional.empty()),
+                        this::enqueue);
+            }
+            return ports.store().watch(reconciler.types(), Namespace.NONE, revision, this);
+        }
+
+        private void dispatch() throws InterruptedException {
+            synchronized (ControllerDriver.this) {
+                while (!ended && isLeaderIn(term)) {
+                    long nowNanos = nowNanos();
+                    queue.pollOverdue(nowNanos).ifPresent(this::interrupt);
+                    Optional<K> next = queue.poll(nowNanos);
+                    if (next.isPresent()) {
+                        K key = next.get();
+                        workers.put(
+                                key,
+                                Thread.ofVirtual()
+                                        .name(controller.name() + "-worker")
+                                        .start(() -> work(key)));
+                    } else {
+                        TimeUnit.NANOSECONDS.timedWait(
+                                ControllerDriver.this, queue.nextWakeNanos() - nowNanos);
+                    }
+                }
+            }
+        }
+
+        private void interrupt(K key) {
+            errors.increment();
+            LOG.warn(
+                    "event=reconcile-overdue controller={} object=\"{}\"",
+                    controller.name(),
+                    controller.subject().apply(key));
+            Objects.requireNonNull(workers.get(key)).interrupt();
+        }
+
+        private void work(K key) {
+            ReconcileResult result = ReconcileResult.RETRY;
+            long beganNanos = nowNanos();
+            try {
+                result = reconciler.reconcile(key);
+            } finally {
+                duration.record(nowNanos() - beganNanos, TimeUnit.NANOSECONDS);
+                synchronized (ControllerDriver.this) {
+                    workers.remove(key);
+                    queue.finish(key, ended ? ReconcileResult.DONE : result, nowNanos());
+                    wake();
+                }
+            }
+        }
+
+        private void enqueue(K key) {
+            synchronized (ControllerDriver.this) {
+                if (!ended) {
+                    queue.add(key, nowNanos());
+                    wake();
+                }
+            }
+        }
+
+        @Override
+        public void onEvents(List<WatchEvent> events) {
+            events.forEach(event -> reconciler.observe(event, this::enqueue));
+        }
+
+        @Override
+        public void onClosed(StoreException reason) {
+            LOG.info(
+                    "event=controller-watch-closed controller={} reason={}",
+                    controller.name(),
+                    reason.reason());
+            synchronized (ControllerDriver.this) {
+                ended = true;
+                wake();
+            }
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package dev.portolan.controller;
+
+import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.control.EventSink;
+import dev.portolan.model.control.SkippedObjectReporter;
+import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoreException;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.model.resource.Write;
+import dev.portolan.model.resource.WriteOutcome;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * A controller's reconciler for one term, whose failures affect only their key. It makes the writes
+ * of each result, and reports each failure. Both drivers use it. Thread-safe.
+ */
+final class GuardedReconciler<K> {
+    private static final Logger LOG = LoggerFactory.getLogger(GuardedReconciler.class);
+
+    private final Controller<K> controller;
+    private final Reconciler<K> reconciler;
+    private final ResourceStore store;
+    private final SkippedObjectReporter skipped;
+    private final Runnable onError;
+
+    GuardedReconciler(
+            Controller<K> controller,
+            Term term,
+            ResourceStore store,
+            EventSink events,
+            Runnable onError) {
+        this.controller = controller;
+        this.reconciler = controller.reconcilers().apply(term);
+        this.store = store;
+        this.onError = onError;
+        skipped =
+                new SkippedObjectReporter(
+                        events,
+                        (key, cause) ->
+                                LOG.warn(
+                                        "event=set-aside controller={} object=\"{}\"",
+                                        controller.name(),
+                                        key,
+                                        cause));
+    }
+
+    List<ResourceType> types() {
+        return reconciler.types();
+    }
+
+    /** Lists the watched objects as of a revision. */
+    List<StoredObject> listAt(Revision revision) {
+        return (types().isEmpty() ? store.types() : types())
+                .stream()
+                        .flatMap(type ->
+                                store.listAt(type, Namespace.NONE, revision).items().stream())
+                        .toList();
+    }
+
+    void observe(WatchEvent event, Consumer<K> enqueue) {
+        try {
+            reconciler.observe(event, enqueue);
+        } catch (RuntimeException e) {
+            onError.run();
+            skipped.report(event.object(), e);
+        }
+    }
+
+    ReconcileResult reconcile(K key) {
+        try {
+            ReconcileResult result = reconciler.reconcile(key);
+            boolean allWritten = true;
+            for (Write write : result.writes()) {
+                allWritten &= !Thread.currentThread().isInterrupted() && tryWrite(write);
+            }
+            return allWritten ? result : result.retried();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException e) {
+            report(controller.subject().apply(key), e);
+        }
+        return ReconcileResult.RETRY;
+    }
+
+    private boolean tryWrite(Write write) {
+        try {
+            return store.write(write) instanceof WriteOutcome.Written;
+        } catch (StoreException e) {
+            report(write.key(), e);
+            return false;
+        }
+    }
+
+    /** An outage of the store or of a member is no fault of the object, so it gets no event. */
+    private void report(ResourceKey subject, RuntimeException cause) {
+        if (Thread.currentThread().isInterrupted()) {
+            return;
+        }
+        onError.run();
+        if (cause instanceof StoreException || cause instanceof MemberException) {
+            LOG.info(
+                    "event=reconcile-failed controller={} object=\"{}\" reason=\"{}\"",
+                    controller.name(),
+                    subject,
+                    cause.getMessage());
+        } else {
+            store.get(subject, ReadConsistency.LOCAL)
+                    .ifPresentOrElse(
+                            object -> skipped.report(object, cause),
+                            () ->
+                                    LOG.warn(
+                                            "event=reconcile-failed controller={} object=\"{}\"",
+                                            controller.name(),
+                                            subject,
+                                            cause));
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package dev.portolan.replication.controller;
+
+import static dev.portolan.controller.Controller.Concurrency.PER_KEY;
+
+import dev.portolan.controller.Controller;
+import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.control.EventSink;
+import dev.portolan.model.placement.PlacementPreview;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.volume.EpochStore;
+import dev.portolan.replication.ReplicationOptions;
+import dev.portolan.replication.view.ApplicationViewReader;
+import dev.portolan.replication.view.PlacementVerdictCache;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Supplier;
+
+/** The leader's controllers of volume replication. */
+public final class ReplicationControllers {
+    private ReplicationControllers() {}
+
+    /**
+     * The collaborators of the controllers.
+     *
+     * @param placements finds the clusters where a workload could run, and thus where a replica is
+     *     useful
+     */
+    public record Ports(
+            ResourceStore store,
+            MemberPort members,
+            EpochStore epochs,
+            PlacementPreview placements,
+            EventSink events,
+            InstantSource clock) {}
+
+    /**
+     * Returns the controllers. Each key has its own worker, so a slow member delays only the work
+     * that needs it.
+     */
+    public static List<Controller<ResourceKey>> of(Ports ports, ReplicationOptions options) {
+        Duration step = options.reconcileInterval();
+        Duration mirror = options.statusInterval();
+        Duration sweep = mirror.multipliedBy(4);
+        ExecutorService requests = Executors.newVirtualThreadPerTaskExecutor();
+        Supplier<ApplicationViewReader> readers =
+                () ->
+                        new ApplicationViewReader(
+                                ports.store(),
+                                ports.members(),
+                                ports.epochs(),
+                                new PlacementVerdictCache(ports.placements(), ports.clock()),
+                                requests,
+                                options.memberTimeout());
+        return List.of(
+                Controller.of(
+                                "protected-applications",
+                                PER_KEY,
+                                term ->
+                                        new ReplicationController(
+                                                ports, readers.get(), options, term))
+                        .withMaxBackoff(step),
+                Controller.of(
+                                "drills",
+                                PER_KEY,
+                                term -> new DrillRunner(ports, readers.get(), step, term))
+                        .withBatchDelay(step)
+                        .withMaxBackoff(step),
+                Controller.of(
+                                "drill-sweep",
+                                PER_KEY,
+                                term -> new DrillSweeper(ports, options, term))
+                        .withBatchDelay(step)
+                        .withMaxBackoff(mirror),
+                Controller.of(
+                                "released-groups",
+                                PER_KEY,
+                                term ->
+                                        new ReleasedGroupSweeper(
+                                                ports, options.failbackDelay(), sweep, term))
+                        .withBatchDelay(sweep),
+                Controller.of(
+                                "retained-copies",
+                                PER_KEY,
+                                term -> new RetainedCopyMirror(ports, readers.get(), mirror, term))
+                        .withBatchDelay(step)
+                        .withMaxBackoff(mirror));
+    }
+}
