@@ -244,6 +244,13 @@ spec:
                         maximum: 1000
                         default: 2
                         description: "The number of newest generations."
+                      minutely:
+                        type: "integer"
+                        format: "int32"
+                        minimum: 0
+                        maximum: 1000
+                        default: 10
+                        description: "The number of minutes whose last generation is kept."
                       hourly:
                         type: "integer"
                         format: "int32"

@@ -1,7 +1,7 @@
 package dev.portolan.controller;
 
 import static dev.portolan.controller.ScriptedReconciler.controller;
-import static dev.portolan.controller.ScriptedReconciler.create;
+import static dev.portolan.controller.ScriptedReconciler.creationOf;
 import static dev.portolan.controller.ScriptedReconciler.key;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -35,13 +35,15 @@ class ControllerRuntimeIT {
 
     @Test
     void theEndOfATermInterruptsItsWorkAndTheNextTermListsAgain() {
-        store.write(create(WEB));
+        store.write(creationOf(WEB));
         try (var _ =
                 start(
                         Controller.of(
                                 "test",
                                 Controller.Concurrency.PER_KEY,
-                                term -> new ScriptedReconciler(_ -> hang("term " + term.value()))))) {
+                                term ->
+                                        new ScriptedReconciler(
+                                                _ -> hang("term " + term.value()))))) {
             leadership.set(Optional.of(new Term(1)));
             awaitCalls("term 1");
 
@@ -59,9 +61,9 @@ class ControllerRuntimeIT {
         leadership.set(Optional.of(new Term(1)));
         store.write(
                 List.of(
-                        create(key("a", "hangs")),
-                        create(key("a", "waits")),
-                        create(key("b", "throws"))));
+                        creationOf(key("a", "hangs")),
+                        creationOf(key("a", "waits")),
+                        creationOf(key("b", "throws"))));
         try (var _ =
                 start(
                         controller(key ->
@@ -75,7 +77,7 @@ class ControllerRuntimeIT {
                                 }))) {
             await().until(() -> gauge("retrying") == 1 && calls.contains("hangs"));
 
-            store.write(create(WEB));
+            store.write(creationOf(WEB));
 
             awaitCalls("hangs", "web");
             await().until(() -> gauge("depth") == 1);
@@ -86,7 +88,7 @@ class ControllerRuntimeIT {
     @Test
     void aReconcilerThatCannotStartIsCreatedAgain() {
         leadership.set(Optional.of(new Term(1)));
-        store.write(create(WEB));
+        store.write(creationOf(WEB));
         var attempts = new AtomicInteger();
         try (var _ =
                 start(

@@ -1,7 +1,7 @@
 package dev.portolan.controller;
 
 import static dev.portolan.controller.ScriptedReconciler.controller;
-import static dev.portolan.controller.ScriptedReconciler.create;
+import static dev.portolan.controller.ScriptedReconciler.creationOf;
 import static dev.portolan.controller.ScriptedReconciler.key;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -36,9 +36,9 @@ class ControllerTest {
         List<String> reconciled = new ArrayList<>();
         store.write(
                 List.of(
-                        create(key("shop", "broken")),
-                        create(key("shop", "unreadable")),
-                        create(WEB)));
+                        creationOf(key("shop", "broken")),
+                        creationOf(key("shop", "unreadable")),
+                        creationOf(WEB)));
         start(
                 controller(
                                 key -> {
@@ -60,7 +60,7 @@ class ControllerTest {
 
     @Test
     void aChangeRunsAKeyEarlyAndTheNewResultReplacesTheOldDelay() {
-        store.write(create(WEB));
+        store.write(creationOf(WEB));
         start(
                 controller(_ -> {
                     recordRun();
@@ -76,7 +76,7 @@ class ControllerTest {
 
     @Test
     void changesWithinTheBatchDelayShareARunAndDoNotPostponeIt() {
-        store.write(create(WEB));
+        store.write(creationOf(WEB));
         start(
                 controller(
                                 _ -> {
@@ -96,12 +96,12 @@ class ControllerTest {
     @Test
     void aConflictRetriesTheKeyAndBlocksNoOtherWrite() {
         var secret = new ResourceKey(ResourceType.SECRETS, WEB.namespace(), "made");
-        store.write(create(WEB));
+        store.write(creationOf(WEB));
         start(
                 controller(_ -> {
                     recordRun();
                     return runSeconds.size() == 1
-                            ? ReconcileResult.write(List.of(create(WEB), create(secret)))
+                            ? ReconcileResult.write(List.of(creationOf(WEB), creationOf(secret)))
                             : ReconcileResult.DONE;
                 }));
 

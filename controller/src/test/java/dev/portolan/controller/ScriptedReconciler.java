@@ -25,7 +25,7 @@ record ScriptedReconciler(Script script) implements Reconciler<ResourceKey> {
         return new ResourceKey(ResourceType.CONFIG_MAPS, Namespace.of(namespace), name);
     }
 
-    static Write create(ResourceKey key) {
+    static Write creationOf(ResourceKey key) {
         return Write.create(key, Document.empty());
     }
 

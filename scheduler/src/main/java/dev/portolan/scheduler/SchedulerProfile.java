@@ -65,7 +65,10 @@ public record SchedulerProfile(
         }
     }
 
-    /** Returns the built-in profile. Cheap filters come first. */
+    /**
+     * Returns the built-in profile. Cheap filters come first. Those that follow the data come last,
+     * so that a verdict shows whether the workload could run there once its data has moved.
+     */
     public static SchedulerProfile standard() {
         return new SchedulerProfile(
                 List.of(
@@ -78,7 +81,6 @@ public record SchedulerProfile(
                         new RolloutFilter(),
                         new WorkloadAffinityFilter(),
                         new WorkloadAntiAffinityFilter(),
-                        new PrimaryVolumeFilter(),
                         new ApiFilter(),
                         new NodeFilter(),
                         new StorageClassFilter(),
@@ -88,6 +90,7 @@ public record SchedulerProfile(
                         new StartedJobFilter(),
                         new QuotaFilter(),
                         new CapacityFilter(),
+                        new PrimaryVolumeFilter(),
                         new VolumeAffinityFilter()),
                 List.of(
                         new FreeCapacityScorer(),

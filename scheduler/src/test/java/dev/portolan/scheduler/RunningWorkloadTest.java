@@ -164,6 +164,28 @@ final class RunningWorkloadTest {
     }
 
     @Test
+    void showsWhetherAWriterCouldRunAwayFromItsPrimaryVolume() {
+        Plan plan =
+                decide(
+                        aFleet(
+                                aCluster("fra").withStorageClass("fast", "gp3"),
+                                aCluster("lon"),
+                                aCluster("vir").withoutNodes()),
+                        aStatefulSet("orders")
+                                .mounting("data-orders-0", "fast", "10Gi")
+                                .placedOn("fra", 1)
+                                .withPrimaryOn("fra")
+                                .requestWith(
+                                        aPolicy("p")
+                                                .dividing(Division.Pack)
+                                                .withoutVolumeAffinity()));
+
+        assertThat(verdict(plan, "lon").allowsWithData()).isTrue();
+        assertThat(verdict(plan, "lon").fits()).isPositive();
+        assertThat(verdict(plan, "vir").lacksRoom()).isTrue();
+    }
+
+    @Test
     void keepsAWorkloadThatIsScaledToZeroWhereItIs() {
         Plan plan =
                 decide(

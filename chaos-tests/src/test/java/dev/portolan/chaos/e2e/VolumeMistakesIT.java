@@ -304,6 +304,29 @@ class VolumeMistakesIT {
                         "--patch={\"spec\": {\"skipOwners\": " + skip + "}}");
     }
 
+    @Test
+    void aReplicaWhoseNodesAreCordonedDegradesTheApplicationAndRefusesAMove() {
+        String replica = status("replicas[0].member");
+        LabKubectl member = federation.member(replica);
+        String epoch = status("epoch");
+        member.run("cordon", "--selector=kubernetes.io/os");
+        try {
+            eventually(() ->
+                    assertThat(status("phase") + ": " + status("reason"))
+                            .startsWith("Degraded")
+                            .contains("cordoned"));
+
+            assertThat(attemptMove("relocate", "--to", replica))
+                    .contains("InvalidTarget", "cordoned");
+            assertThat(attemptMove("failover", "--to", replica))
+                    .contains("InvalidTarget", "cordoned");
+        } finally {
+            member.run("uncordon", "--selector=kubernetes.io/os");
+        }
+        eventually(() -> assertThat(status("phase")).isEqualTo("Protected"));
+        assertThat(status("epoch")).isEqualTo(epoch);
+    }
+
     /** Takes three minutes, for which the target waits for a pod. */
     @Test
     void aMoveWhoseTargetStartsNoPodReturnsWithoutLoss() {

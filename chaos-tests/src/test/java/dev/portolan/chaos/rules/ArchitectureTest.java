@@ -95,7 +95,7 @@ class ArchitectureTest {
                     "dev\\.portolan\\.(api\\.(grpc|plugin)\\.v\\d+|.*\\.dnstap\\.proto|.*jmh_generated.*)");
 
     /**
-     * The only classes of the scheduler that may use threads and logs, with their nested classes.
+     * The only classes of the scheduler that may use threads or logs, with their nested classes.
      */
     private static final Pattern LOOP_DRIVERS =
             Pattern.compile(

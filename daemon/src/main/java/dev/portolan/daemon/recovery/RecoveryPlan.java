@@ -3,6 +3,7 @@ package dev.portolan.daemon.recovery;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.report.ExplainReport;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.ProtectedApplication;
@@ -15,10 +16,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** The moves that a recovery would make, in order, with the loss to expect from each. Pure. */
 public record RecoveryPlan(RecoveryOperation.Type type, List<Move> moves) {
+    /** The reasons of conditions under which the controller refuses every operation. */
+    private static final Set<String> HOLD_REASONS = Set.of("NoPolicy", "StaleVolumes");
+
     public RecoveryPlan {
         moves = List.copyOf(moves);
     }
@@ -93,7 +98,9 @@ public record RecoveryPlan(RecoveryOperation.Type type, List<Move> moves) {
                 to.filter(_ -> isFailover).flatMap(member -> snapshotTime(status, member));
         boolean needsCopy = isFailover || type == RecoveryOperation.Type.Drill;
         String problem = "";
-        if (to.isEmpty()) {
+        if (status.conditions().stream().map(Condition::reason).anyMatch(HOLD_REASONS::contains)) {
+            problem = status.reason();
+        } else if (to.isEmpty()) {
             problem =
                     ProtectedApplication.noDefaultTarget(type)
                             + (needsCopy ? "" : "; choose a member with --to");

@@ -8,6 +8,7 @@ import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.MessageText;
 
 import java.util.List;
+import java.util.Set;
 
 /**
  * The scheduler's filter and score results for one cluster, which explain a placement to the user.
@@ -38,8 +39,15 @@ public record PlacementVerdict(
     /** The {@code refusedBy} of a cluster with a taint that the policy does not tolerate. */
     public static final String TAINTED = "taint";
 
+    /** The {@code refusedBy} of a cluster that is not ready. */
+    public static final String NOT_READY = "readiness";
+
     /** The {@code refusedBy} of a cluster for which an override fails. */
     public static final String OVERRIDE_FAILS = "overrides";
+
+    private static final Set<String> DATA_LOCALITY_FILTERS = Set.of("primary", "volume-affinity");
+
+    private static final Set<String> ROOM_FILTERS = Set.of("nodes", "pending", "quota", "capacity");
 
     public PlacementVerdict {
         scores = Json.listOrEmpty(scores);
@@ -54,6 +62,22 @@ public record PlacementVerdict(
     @JsonIgnore
     public boolean isBarred() {
         return refusedBy.equals(NOT_PERMITTED) || refusedBy.equals(TAINTED);
+    }
+
+    /**
+     * Returns true if the cluster is allowed, or refused only because the workload's data is
+     * elsewhere.
+     */
+    public boolean allowsWithData() {
+        return refusedBy.isEmpty() || DATA_LOCALITY_FILTERS.contains(refusedBy);
+    }
+
+    /**
+     * Returns true if the cluster has no usable node, capacity or quota for the pods, which can
+     * change at any time.
+     */
+    public boolean lacksRoom() {
+        return ROOM_FILTERS.contains(refusedBy);
     }
 
     /** Returns the verdict with its assigned replicas withdrawn. */

@@ -139,7 +139,12 @@ public record RestorePoint(Generation generation, Instant time, Optional<Source>
         private String describe() {
             return asOf.map(time -> "generation at or before " + time)
                             .orElseGet(() -> "generation " + generation.orElseThrow())
-                    + notBefore.map(time -> " that is not older than " + time).orElse("");
+                    + notBefore
+                            .map(time ->
+                                    " that is as new as the planned one of "
+                                            + time
+                                            + ", which retention has deleted since")
+                            .orElse("");
         }
     }
 

@@ -10,33 +10,35 @@ import java.util.List;
 
 /**
  * The generations that each member keeps. One is kept if any of the rules selects it. A rule that
- * has not found enough hours or days yet also keeps the oldest generation.
+ * has not found enough periods yet also keeps the oldest generation.
  *
  * @param latest the number of newest generations; zero means the default of two
- * @param hourly the number of hours, among those that have generations, whose last one is kept
+ * @param minutely the number of minutes, among those that have generations, whose last one is kept
+ * @param hourly the same for hours
  * @param daily the same for days in UTC
  * @param gracePeriod the time for which generations are kept after most of the data has vanished,
  *     and after the protection has ended, such as {@code 168h}
  */
-public record Retention(int latest, int hourly, int daily, String gracePeriod) {
+public record Retention(int latest, int minutely, int hourly, int daily, String gracePeriod) {
     private static final String DEFAULT_GRACE_PERIOD = "168h";
 
     /**
      * Reaches back at least a day: the third day's last generation is between 24 and 48 hours old.
      */
-    public static final Retention DEFAULT = new Retention(2, 3, 3);
+    public static final Retention DEFAULT = new Retention(2, 10, 3, 3, DEFAULT_GRACE_PERIOD);
 
     public Retention {
         latest = latest == 0 ? 2 : latest;
-        if (latest < 0 || hourly < 0 || daily < 0) {
+        if (latest < 0 || minutely < 0 || hourly < 0 || daily < 0) {
             throw new IllegalArgumentException("retention counts must not be negative");
         }
         gracePeriod = gracePeriod == null ? DEFAULT_GRACE_PERIOD : gracePeriod;
         DurationParser.parse(gracePeriod);
     }
 
+    /** Creates a retention without the rule for minutes. */
     public Retention(int latest, int hourly, int daily) {
-        this(latest, hourly, daily, DEFAULT_GRACE_PERIOD);
+        this(latest, 0, hourly, daily, DEFAULT_GRACE_PERIOD);
     }
 
     public Duration graceDuration() {
@@ -47,6 +49,7 @@ public record Retention(int latest, int hourly, int daily, String gracePeriod) {
     public BitSet select(List<Instant> snapshotTimes) {
         var kept = new BitSet();
         kept.set(0, Math.min(latest, snapshotTimes.size()));
+        selectLastOfEach(ChronoUnit.MINUTES, minutely, snapshotTimes, kept);
         selectLastOfEach(ChronoUnit.HOURS, hourly, snapshotTimes, kept);
         selectLastOfEach(ChronoUnit.DAYS, daily, snapshotTimes, kept);
         return kept;

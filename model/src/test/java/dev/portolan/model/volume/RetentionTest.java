@@ -43,9 +43,24 @@ class RetentionTest {
             kept.addFirst(now);
             kept.retainAll(Retention.DEFAULT.select(kept).stream().mapToObj(kept::get).toList());
 
-            assertThat(kept).hasSizeLessThanOrEqualTo(6);
+            assertThat(kept).hasSizeLessThanOrEqualTo(14);
             assertThat(kept.getLast())
                     .isBeforeOrEqualTo(minutes < 24 * 60 ? first : now.minus(Duration.ofDays(1)));
         }
+    }
+
+    @Test
+    void theDefaultUndoesAMistakeThatIsNoticedWithinMinutesAtTheCostOfOneMinute() {
+        Instant mistake = Instant.parse("2026-01-01T10:47:58Z");
+        List<Instant> kept = new ArrayList<>();
+        for (Instant now = mistake.minusSeconds(1800);
+                now.isBefore(mistake.plusSeconds(480));
+                now = now.plusSeconds(3)) {
+            kept.addFirst(now);
+            kept.retainAll(Retention.DEFAULT.select(kept).stream().mapToObj(kept::get).toList());
+        }
+
+        assertThat(kept.stream().filter(mistake::isAfter).findFirst().orElseThrow())
+                .isAfter(mistake.minusSeconds(64));
     }
 }

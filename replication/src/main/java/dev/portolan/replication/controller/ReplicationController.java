@@ -11,6 +11,8 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.replication.ReplicationOptions;
+import dev.portolan.replication.lifecycle.StaleVolumeCheck;
+import dev.portolan.replication.operation.OperationDecider;
 import dev.portolan.replication.recovery.ReconcileTime;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationViewReader;
@@ -89,6 +91,14 @@ final class ReplicationController implements Reconciler<ResourceKey> {
         ApplicationViewReader.Result read =
                 reader.read(ProtectedApplication.readWithinLimits(stored.content()));
         ApplicationView view = read.view();
+        if (StaleVolumeCheck.isOnHold(view.application().status())) {
+            operationWriter.write(
+                    OperationDecider.failAll(
+                            view.operations(),
+                            "NotProtected",
+                            view.application().status().reason(),
+                            clock.instant()));
+        }
         if (!finalizer.releaseSurplus(stored, view, read.surplus(), term)
                 || !finalizer.prepare(stored, view, term, clock.instant())) {
             return;

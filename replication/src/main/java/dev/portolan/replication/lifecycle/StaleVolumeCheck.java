@@ -78,8 +78,9 @@ public final class StaleVolumeCheck {
                                 + ", but an earlier application of this name last wrote its claims"
                                 + " on "
                                 + last
-                                + "; place the workload there, or delete the claims there if they"
-                                + " are obsolete");
+                                + "; to go on from those, delete the workload, delete its claims in"
+                                + " every other member, and apply it again; if they are obsolete,"
+                                + " delete them instead");
     }
 
     /** Returns the members other than the primary that hold claims of the application. */

@@ -115,7 +115,18 @@ final class OperationAdmission {
                 }
             }
         }
-        return Optional.empty();
+        // If the primary is lost, a failover stops nothing, and the pods start as soon as they can.
+        return view.reasonNotToRunOn(target)
+                .filter(_ ->
+                        !view.isGrantedTo(target)
+                                && view.application()
+                                        .status()
+                                        .primary()
+                                        .filter(view::isReady)
+                                        .isPresent())
+                .map(problem ->
+                        new Rejection(
+                                "InvalidTarget", problem + "; the application was not moved"));
     }
 
     private static Optional<Rejection> checkReplica(

@@ -75,7 +75,7 @@ public final class OperationDecider {
             return updates;
         }
         RecoveryOperation.Status admitted =
-                running.filter(other -> !supersedes(pending.get(), other))
+                running.filter(other -> !supersedes(pending.get(), other, context.view()))
                         .map(other ->
                                 RecoveryOperation.Status.PENDING.failed(
                                         "Conflict",
@@ -112,11 +112,15 @@ public final class OperationDecider {
     }
 
     /**
-     * An emergency never waits for a planned move, nor an attestation for the failover it unblocks.
+     * A failover waits neither for a planned move nor for a failover whose target cannot run the
+     * workload. Nor does an attestation wait for the failover that it unblocks.
      */
-    private static boolean supersedes(RecoveryOperation pending, RecoveryOperation running) {
+    private static boolean supersedes(
+            RecoveryOperation pending, RecoveryOperation running, ApplicationView view) {
         return pending.isFailover()
-                && (!running.isFailover() || pending.spec().attestStopped().isPresent());
+                && (!running.isFailover()
+                        || pending.spec().attestStopped().isPresent()
+                        || running.status().target().flatMap(view::reasonNotToRunOn).isPresent());
     }
 
     private static RecoveryOperation.Status follow(
@@ -193,6 +197,11 @@ public final class OperationDecider {
                                 + "; the application was not moved",
                         now);
             }
+        }
+        Optional<String> refusal = view.reasonNotToRunOn(target);
+        if (refusal.isPresent()) {
+            return status.failed(
+                    "InvalidTarget", refusal.get() + "; the application was not moved", now);
         }
         return status.running(
                 "Seeding",

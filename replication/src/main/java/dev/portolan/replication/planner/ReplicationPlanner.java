@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Selects the member clusters that hold the replicas of a volume group: standby copies of the
@@ -28,11 +29,10 @@ import java.util.Set;
  *
  * <p>A replica needs a failure domain of its own, the claims' storage classes, and a cluster where
  * the workload could run. Current replicas are kept while they are eligible; other candidates are
- * ranked by latency to the primary. Pure and deterministic.
+ * ranked by latency to the primary. One that lacks room for the pods comes last, since a copy there
+ * is better than none. Pure and deterministic.
  */
 public final class ReplicationPlanner {
-    /** Scheduler filters that refuse a cluster only because the data is elsewhere. */
-    private static final Set<String> DATA_LOCALITY_FILTERS = Set.of("primary", "volume-affinity");
 
     private final ReplicationOptions options;
 
@@ -86,6 +86,9 @@ public final class ReplicationPlanner {
                                                 isBarred(input, member)
                                                         || pausesWriters(input, member))
                                         .thenComparingInt(member -> rank(input, member))
+                                        .thenComparing(member ->
+                                                hasVerdict(
+                                                        input, member, PlacementVerdict::lacksRoom))
                                         .thenComparingDouble(member ->
                                                 latency.between(input.primary(), member.name())
                                                         .orElse(Double.MAX_VALUE))
@@ -131,8 +134,14 @@ public final class ReplicationPlanner {
      * another.
      */
     private static boolean isBarred(Input input, MemberCluster member) {
+        return hasVerdict(input, member, PlacementVerdict::isBarred);
+    }
+
+    private static boolean hasVerdict(
+            Input input, MemberCluster member, Predicate<PlacementVerdict> condition) {
         return input.verdicts().stream()
-                .anyMatch(verdict -> verdict.isBarred() && verdict.cluster().equals(member.name()));
+                .filter(verdict -> verdict.cluster().equals(member.name()))
+                .anyMatch(condition);
     }
 
     /**
@@ -185,7 +194,8 @@ public final class ReplicationPlanner {
         }
         return input.verdicts().stream()
                 .filter(verdict -> verdict.cluster().equals(member.name()))
-                .filter(verdict -> !isCurrentReplica && !couldRun(verdict))
+                .filter(verdict ->
+                        !isCurrentReplica && !verdict.allowsWithData() && !verdict.lacksRoom())
                 .map(verdict -> "could not run the workload: " + verdict.reason())
                 .findFirst();
     }
@@ -214,10 +224,6 @@ public final class ReplicationPlanner {
 
     private static boolean matchesClass(MemberStorageClass offer, String className) {
         return className.isEmpty() ? offer.isDefault() : offer.name().equals(className);
-    }
-
-    private static boolean couldRun(PlacementVerdict verdict) {
-        return verdict.refusedBy().isEmpty() || DATA_LOCALITY_FILTERS.contains(verdict.refusedBy());
     }
 
     /**

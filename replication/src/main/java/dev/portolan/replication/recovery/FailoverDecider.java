@@ -195,7 +195,10 @@ final class FailoverDecider {
                         Comparator.comparingLong((Candidate candidate) ->
                                         groupsToMove(context, candidate.member()).count())
                                 .thenComparing(candidate ->
-                                        context.view().obstacleOn(candidate.member()).isPresent())
+                                        context.view().obstacleOn(candidate.member()).isPresent()
+                                                || context.view()
+                                                        .reasonNotToRunOn(candidate.member())
+                                                        .isPresent())
                                 .thenComparing(
                                         candidate -> stalestSnapshot(context, candidate.member()),
                                         Comparator.reverseOrder())

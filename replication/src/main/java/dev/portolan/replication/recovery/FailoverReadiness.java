@@ -63,7 +63,8 @@ final class FailoverReadiness {
                                 .flatMap(member ->
                                         ReplicationPlanner.missingStorageClass(
                                                 context.policy(), member, state.group().claims()))
-                                .map(problem -> replica + " " + problem));
+                                .map(problem -> replica + " " + problem))
+                .or(() -> context.view().reasonNotToRunOn(replica));
     }
 
     static Optional<String> reportOf(GroupState state, ClusterName member) {

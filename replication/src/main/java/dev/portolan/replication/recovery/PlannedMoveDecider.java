@@ -85,7 +85,8 @@ final class PlannedMoveDecider {
      */
     private static Optional<String> obstacle(GroupState state, ClusterName target) {
         return FailoverReadiness.problemOfPrimary(state)
-                .or(() -> FailoverReadiness.reportOf(state, target));
+                .or(() -> FailoverReadiness.reportOf(state, target))
+                .or(() -> state.context().view().reasonNotToRunOn(target));
     }
 
     private static ProtectionPhase phaseOf(RequestedMove move) {

@@ -68,7 +68,13 @@ final class SteadyStateDecider {
                             : volumeGroup.status().message();
             return state.fenced(
                             state.transitionPhase(),
-                            grant.reason() + (detail.isEmpty() ? "" : "; " + detail))
+                            grant.reason()
+                                    + (detail.isEmpty() ? "" : "; " + detail)
+                                    + state.context()
+                                            .view()
+                                            .reasonNotToRunOn(grant.primary())
+                                            .map(problem -> "; " + problem)
+                                            .orElse(""))
                     .prependEffects(effects);
         }
         return writableDecision(state, specs).prependEffects(effects);

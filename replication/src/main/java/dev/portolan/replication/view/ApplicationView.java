@@ -287,6 +287,29 @@ public record ApplicationView(
                 .findFirst();
     }
 
+    /**
+     * Returns the reason why the scheduler would not start all pods in a member, once the volumes
+     * are there. Readiness is left to {@link #isReady}, which is more current.
+     */
+    public Optional<String> reasonNotToRunOn(ClusterName member) {
+        int pods = placement.map(placed -> placed.spec().replicas()).orElse(0);
+        return verdicts.stream()
+                .filter(verdict -> verdict.cluster().equals(member) && verdict.replicas() < pods)
+                .filter(verdict -> !verdict.refusedBy().equals(PlacementVerdict.NOT_READY))
+                .findFirst()
+                .flatMap(verdict ->
+                        !verdict.allowsWithData()
+                                ? Optional.of(verdict.reason())
+                                : Optional.of(
+                                                "%d of its %d pods fit"
+                                                        .formatted(verdict.fits(), pods))
+                                        .filter(_ ->
+                                                verdict.replicas() == 0
+                                                        && verdict.fits() >= 0
+                                                        && verdict.fits() < pods))
+                .map(reason -> member + " could not run the workload: " + reason);
+    }
+
     public boolean isReady(ClusterName member) {
         MemberCluster cluster = members.get(member);
         return cluster != null && cluster.isReady();

@@ -120,7 +120,14 @@ public final class ApplicationViewReader {
                         policyOf(application),
                         get(Placement.key(ref)).flatMap(stored -> parse(stored, Placement::read)),
                         workload.map(document ->
-                                        verdictCache.get(application.workloadKey(), document))
+                                        verdictCache.get(
+                                                application.workloadKey(),
+                                                document,
+                                                !operations.isEmpty()
+                                                        && application
+                                                                .status()
+                                                                .recovery()
+                                                                .isEmpty()))
                                 .orElse(List.of()),
                         clusters,
                         groups,

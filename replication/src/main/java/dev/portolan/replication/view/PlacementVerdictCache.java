@@ -39,13 +39,14 @@ public final class PlacementVerdictCache {
     /**
      * Returns one verdict per cluster, or none if no placement policy selects the workload.
      *
+     * @param fresh true to bypass the cache, as before a move
      * @throws dev.portolan.model.resource.StoreException if the placement preview is unavailable
      */
-    List<PlacementVerdict> get(ResourceKey key, Document workload) {
+    List<PlacementVerdict> get(ResourceKey key, Document workload, boolean fresh) {
         Instant now = clock.instant();
         entries.values().removeIf(entry -> !entry.loadedAt().plus(TTL).isAfter(now));
         CacheEntry cached = entries.get(key);
-        if (cached == null) {
+        if (cached == null || fresh) {
             // Not computeIfAbsent: a slow preview must not block other applications.
             cached = new CacheEntry(now, load(key, workload));
             entries.put(key, cached);

@@ -70,6 +70,48 @@ class MemberRolesIT {
     }
 
     @Test
+    void aReplicaWithoutRoomIsKeptButDegradesAndTakesOverOnlyFromALostPrimary() throws Exception {
+        try (var federation = new ReplicationTestbed(root, "fra", "lon", "vir")) {
+            protect(federation);
+
+            federation.refuse("lon", "nodes");
+            federation.startLeader(2);
+            TestbedProbes.awaitStatus(
+                    federation,
+                    status ->
+                            status.phase().equals("Degraded")
+                                    && status.reason()
+                                            .startsWith("lon could not run the workload"));
+            for (String type : List.of("Relocate", "Failover")) {
+                federation.request(
+                        type, "'type': '" + type + "', 'target': 'lon', 'acceptDataLoss': true");
+                await().until(() -> federation.operation(type).hasEnded());
+                assertThat(federation.operation(type).reason()).isEqualTo("InvalidTarget");
+            }
+            assertThat(federation.status().epoch()).isEqualTo(new Epoch(1));
+
+            federation.isolate("fra");
+            TestbedProbes.awaitStatus(
+                    federation, status -> status.primary().orElseThrow().value().equals("lon"));
+        }
+    }
+
+    @Test
+    void aNewReplicaGoesToAMemberWithoutRoomOnlyForWantOfAnother() throws Exception {
+        try (var federation = new ReplicationTestbed(root, "fra", "lon", "vir")) {
+            federation.refuse("lon", "capacity");
+            protect(federation);
+            assertThat(federation.status().replicas())
+                    .extracting(replica -> replica.member().value())
+                    .containsExactly("vir");
+
+            federation.editPolicy(spec -> spec.put("replicas", 2));
+
+            TestbedProbes.awaitStatus(federation, status -> status.replicas().size() == 2);
+        }
+    }
+
+    @Test
     void aReplicaLeavesADrainedMember() throws Exception {
         try (var federation = new ReplicationTestbed(root, "fra", "lon", "vir")) {
             protect(federation);

@@ -82,6 +82,9 @@ class ProtectionDeletionIT {
                     .atMost(TIMEOUT)
                     .until(() -> federation.conditionReasons().contains("StaleVolumes"));
             assertThat(federation.status().workloadMember()).isEmpty();
+            federation.request("move", "'type': 'Relocate', 'target': 'fra'");
+            await().atMost(TIMEOUT)
+                    .until(() -> federation.operation("move").reason().equals("NotProtected"));
             federation.deleteApplication();
             await().atMost(TIMEOUT).until(() -> !federation.applicationExists());
         }

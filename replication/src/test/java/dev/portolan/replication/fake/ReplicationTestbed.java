@@ -272,7 +272,7 @@ public final class ReplicationTestbed implements AutoCloseable {
                                 new PlacementVerdict(
                                         name,
                                         0,
-                                        1,
+                                        100,
                                         0,
                                         List.of(),
                                         refusals.getOrDefault(name, ""),

@@ -126,7 +126,7 @@ class GenerationStoreTest {
 
     @Test
     void aDeletionThatSpansSnapshotsPinsTheFullestUntilTheGracePeriodEnds() throws IOException {
-        fixture.store.retain(new Retention(2, 0, 0, "1h"));
+        fixture.store.retain(new Retention(2, 0, 0, 0, "1h"));
         List<GenerationManifest> taken = new ArrayList<>();
         for (int pages : new int[] {20, 20, 14, 8, 30, 31, 32}) {
             Files.write(fixture.volume.resolve("db"), randomBytes(pages * (16 << 10), pages));

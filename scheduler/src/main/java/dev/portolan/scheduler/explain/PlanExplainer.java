@@ -11,6 +11,7 @@ import dev.portolan.scheduler.divide.ReplicaAllocation;
 import dev.portolan.scheduler.filter.CapacityFilter;
 import dev.portolan.scheduler.filter.ClusterFilter;
 import dev.portolan.scheduler.filter.FilterResult;
+import dev.portolan.scheduler.filter.PrimaryVolumeFilter;
 import dev.portolan.scheduler.filter.QuotaFilter;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
@@ -187,12 +188,13 @@ public final class PlanExplainer {
                 isChosen ? explainChosen(cluster) : explainNotChosen(cluster, lowestChosenScore));
     }
 
-    /** Returns false for an unused cluster that was rejected for a reason other than capacity. */
+    /** Returns false for an unused cluster that was rejected before its capacity was checked. */
     private boolean isCapacityRelevant(int cluster) {
         ClusterFilter refusedBy = ranking.filterResults().rejectedBy(cluster);
         return refusedBy == null
                 || context.isAssignedTo(cluster)
-                || refusedBy instanceof CapacityFilter;
+                || refusedBy instanceof CapacityFilter
+                || refusedBy instanceof PrimaryVolumeFilter;
     }
 
     /** Computes {@link Plan#capacityLimited}. */

@@ -1,6 +1,7 @@
 package dev.portolan.scheduler.filter;
 
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.time.Duration;
@@ -14,7 +15,7 @@ import java.util.Optional;
 public final class ReadinessFilter implements ClusterFilter {
     @Override
     public String name() {
-        return "readiness";
+        return PlacementVerdict.NOT_READY;
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.portolan.scheduler.filter;
 
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberStorageClass;
+import dev.portolan.model.placement.VolumeLocation;
 import dev.portolan.model.policy.VolumeAffinity;
 import dev.portolan.model.workload.VolumeRequirement;
 import dev.portolan.scheduler.fleet.SchedulingContext;
@@ -23,11 +24,12 @@ public final class StorageClassFilter implements ClusterFilter {
 
     @Override
     public void apply(SchedulingContext context, FilterResults results) {
+        if (followsPrimary(context)) {
+            return;
+        }
         for (VolumeRequirement volume : context.request().workload().volumes()) {
             for (int c = 0; c < context.clusterCount(); c++) {
-                if (results.needsEvaluation(c)
-                        && !isOffered(context, c, volume)
-                        && !followsPrimary(context, c)) {
+                if (results.needsEvaluation(c) && !isOffered(context, c, volume)) {
                     results.reject(c, FilterResult.KEEP_ONLY);
                 }
             }
@@ -35,17 +37,14 @@ public final class StorageClassFilter implements ClusterFilter {
     }
 
     /**
-     * Returns true if the workload must follow its protected volumes to the cluster. Replication
-     * has checked their classes there, with the ReplicationPolicy's own map.
+     * Returns true if the workload must follow its protected volumes. Replication checks their
+     * classes in each cluster, with the ReplicationPolicy's own map.
      */
-    private static boolean followsPrimary(SchedulingContext context, int cluster) {
+    private static boolean followsPrimary(SchedulingContext context) {
         // Volume affinity is off once a protected workload has a primary, and not just a preferred
         // member.
         return context.request().policy().spec().volumeAffinity() == VolumeAffinity.None
-                && context.request().volumes().stream()
-                        .anyMatch(copy ->
-                                copy.primary()
-                                        && copy.cluster().equals(context.member(cluster).name()));
+                && context.request().volumes().stream().anyMatch(VolumeLocation::primary);
     }
 
     private static boolean isOffered(

@@ -51,6 +51,7 @@ spec:
                   description: The generations that each member keeps. One is kept if any of the rules selects it.
                   properties:
                     latest: {type: integer, format: int32, minimum: 1, maximum: 1000, default: 2, description: The number of newest generations.}
+                    minutely: {type: integer, format: int32, minimum: 0, maximum: 1000, default: 10, description: The number of minutes whose last generation is kept.}
                     hourly: {type: integer, format: int32, minimum: 0, maximum: 1000, default: 3, description: The number of hours whose last generation is kept.}
                     daily: {type: integer, format: int32, minimum: 0, maximum: 1000, default: 3, description: The number of days in UTC whose last generation is kept.}
                     gracePeriod: {$ref: dev.portolan.Duration, default: 168h, description: "The time for which generations are kept after most of the data has vanished, and after the protection has ended."}
