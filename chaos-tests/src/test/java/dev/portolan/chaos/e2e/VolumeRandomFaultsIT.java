@@ -74,6 +74,9 @@ class VolumeRandomFaultsIT {
         try {
             recovery = postgres.awaitRecovery(faultTime);
         } finally {
+            // A new leader knows no earlier outage. This one would wait up to 320 s for a member
+            // that flaps.
+            federation.lab("restart");
             fault.repair(federation, lost);
         }
         postgres.awaitReturnOf(lost);

@@ -24,6 +24,6 @@ public record StoreBudget(NamespaceShares heap, NamespaceShares disk) {
                 new NamespaceShares(
                         disk,
                         "the disk; lower the policy's retention, purge retained copies, discard"
-                            + " unreplicated writes, or free space on the node"));
+                                + " unreplicated writes, or free space on the node"));
     }
 }

@@ -16,6 +16,7 @@ import dev.portolan.api.ApiTarget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * The AdmissionReviews that a server sends for each kind of write, in a form that can be compared.
@@ -32,33 +33,56 @@ final class ReviewsOfEveryVerb {
     static List<JsonNode> record(
             ApiTarget target, ObjectNode deployment, TestWebhookServer webhooks) {
         String path = pathOf(deployment);
-        List<ApiTarget.Response> responses =
+        String scaled = merge(deployment, yaml("spec: {replicas: 2}")).toString();
+        List<Supplier<ApiTarget.Response>> writes =
                 List.of(
-                        post(target, deployment, "?dryRun=All"),
-                        target.send(
-                                "PATCH", path + "?fieldManager=a", APPLY, deployment.toString()),
-                        target.send(
-                                "PATCH",
-                                path + "?fieldManager=a",
-                                APPLY,
-                                merge(deployment, yaml("spec: {replicas: 2}")).toString()),
-                        target.send("PUT", path, deployment.toString()),
-                        target.send("PATCH", path, MERGE, "{\"spec\":{\"paused\":true}}"),
-                        target.send(
-                                "PATCH", path + "/status", MERGE, "{\"status\":{\"replicas\":1}}"),
-                        target.send("PATCH", path + "/scale", MERGE, "{\"spec\":{\"replicas\":3}}"),
-                        target.send(
-                                "DELETE",
-                                path,
-                                "{\"dryRun\":[\"All\"],\"propagationPolicy\":\"Background\"}"),
-                        target.send("PATCH", path, MERGE, "{}"),
-                        target.send("DELETE", collectionOf(deployment), ""));
-        assertThat(responses)
-                .allSatisfy(response ->
-                        assertThat(response.code()).as(response.text()).isLessThan(300));
+                        () -> post(target, deployment, "?dryRun=All"),
+                        () ->
+                                target.send(
+                                        "PATCH",
+                                        path + "?fieldManager=a",
+                                        APPLY,
+                                        deployment.toString()),
+                        () -> target.send("PATCH", path + "?fieldManager=a", APPLY, scaled),
+                        () -> target.send("PUT", path, deployment.toString()),
+                        () -> target.send("PATCH", path, MERGE, "{\"spec\":{\"paused\":true}}"),
+                        () ->
+                                target.send(
+                                        "PATCH",
+                                        path + "/status",
+                                        MERGE,
+                                        "{\"status\":{\"replicas\":1}}"),
+                        () ->
+                                target.send(
+                                        "PATCH",
+                                        path + "/scale",
+                                        MERGE,
+                                        "{\"spec\":{\"replicas\":3}}"),
+                        () ->
+                                target.send(
+                                        "DELETE",
+                                        path,
+                                        "{\"dryRun\":[\"All\"],\"propagationPolicy\":\"Background\"}"),
+                        () -> target.send("PATCH", path, MERGE, "{}"),
+                        () -> target.send("DELETE", collectionOf(deployment), ""));
+        for (Supplier<ApiTarget.Response> write : writes) {
+            ApiTarget.Response response = write.get();
+            assertThat(response.code()).as(response.text()).isLessThan(300);
+            awaitWatchCache(target, path, response.json().text("metadata", "resourceVersion"));
+        }
         List<JsonNode> reviews = new ArrayList<>();
         webhooks.recorded.drainTo(reviews);
         return reviews.stream().map(ReviewsOfEveryVerb::withoutServerValues).toList();
+    }
+
+    /**
+     * kube-apiserver first tries a write on the object in its watch cache, and sends a second
+     * review if that was outdated. A read at a version waits until the cache has it.
+     */
+    private static void awaitWatchCache(ApiTarget target, String path, String version) {
+        if (!version.isEmpty()) {
+            target.get(path + "?resourceVersion=" + version);
+        }
     }
 
     /** kube-apiserver sends no name for the objects of a deleted collection. */
