@@ -160,7 +160,7 @@ class ReplicationPlannerTest {
                         select(
                                         spec(1, "region"),
                                         List.of(),
-                                        "capacity",
+                                        "taint",
                                         fra(),
                                         clusterWithStorage("lon"))
                                 .replicas())
@@ -174,6 +174,25 @@ class ReplicationPlannerTest {
                                         clusterWithStorage("lon"))
                                 .replicas())
                 .containsExactly(new ClusterName("lon"));
+    }
+
+    @Test
+    void choosesAMemberWithoutRoomOnlyIfThereIsNoOther() {
+        MemberClusterFixture primary = fra().withLatency(12, "lon").withLatency(90, "vir");
+        MemberClusterFixture full = clusterWithStorage("lon");
+
+        assertThat(select(spec(1, "region"), List.of(), "capacity", primary, full).replicas())
+                .containsExactly(new ClusterName("lon"));
+        assertThat(
+                        select(
+                                        spec(1, "region"),
+                                        List.of(),
+                                        "capacity",
+                                        primary,
+                                        full,
+                                        clusterWithStorage("vir"))
+                                .replicas())
+                .containsExactly(new ClusterName("vir"));
     }
 
     @Test
