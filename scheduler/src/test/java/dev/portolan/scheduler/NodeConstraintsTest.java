@@ -119,6 +119,16 @@ class NodeConstraintsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"unschedulable", "not-ready", "unreachable"})
+    void explainsTheTaintsOfUnavailableNodesInWords(String state) {
+        var taint = new Taint("node.kubernetes.io/" + state, "", Taint.Effect.NoSchedule);
+        fra.andPool(1, new NodePool(Map.of("disk", "ssd"), Map.of(), false, List.of(taint)));
+
+        explainsARefusal(
+                "{'nodeSelector':{'disk':'ssd'}}", "nodes of fra are cordoned or not ready");
+    }
+
+    @ParameterizedTest
     @CsvSource({"gpu, fra", "ssd, lon"})
     void runningReplicasLeaveForAMissingLabelButNotForATaint(String label, String cluster) {
         var web =

@@ -163,7 +163,7 @@ class HelmChartsIT {
                                 "--mode=pull",
                                 "--dry-run",
                                 "--only=values"));
-        release.helm(
+        lab.helm(
                         "gamma",
                         "install",
                         "portolan-agent",
@@ -174,7 +174,7 @@ class HelmChartsIT {
                 .success();
         assertThat(release.portolan("join", "gamma", memberAccess("gamma")))
                 .contains("to Helm", "clusterset.local resolves");
-        release.helm(
+        lab.helm(
                         "gamma",
                         "upgrade",
                         "portolan-agent",
@@ -261,8 +261,7 @@ class HelmChartsIT {
 
         release.portolan("unjoin", "beta", memberAccess("beta"), "--force");
         release.portolan("unjoin", "gamma", memberAccess("gamma"), "--force");
-        release.helm("gamma", "uninstall", "portolan-agent", "--namespace=portolan-system")
-                .success();
+        lab.helm("gamma", "uninstall", "portolan-agent", "--namespace=portolan-system").success();
     }
 
     /**

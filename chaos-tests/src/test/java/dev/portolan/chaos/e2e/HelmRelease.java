@@ -4,8 +4,6 @@ import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.model.fixture.ExternalPrograms;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -110,20 +108,11 @@ final class HelmRelease implements AutoCloseable {
                                 "--namespace=" + NAMESPACE,
                                 "--values=" + directory.resolve("values.yaml")));
         arguments.addAll(List.of(options));
-        return helm("alpha", arguments.toArray(String[]::new));
+        return lab.helm("alpha", arguments.toArray(String[]::new));
     }
 
     static String chart(String name) {
         return LabFederation.ROOT.resolve("deploy/helm").resolve(name).toString();
-    }
-
-    CommandResult helm(String cluster, String... arguments) {
-        List<String> command =
-                lab.inLabNetwork(
-                        ExternalPrograms.require("helm").toString(),
-                        "--kubeconfig=" + lab.memberKubeconfig(cluster));
-        command.addAll(List.of(arguments));
-        return CommandResult.run(command, "");
     }
 
     /** Waits until exactly this many pods exist, all up to date and ready. */

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.api.version.PortolanVersion;
 import dev.portolan.model.cluster.AgentStatus;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.model.fixture.LabLayout;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
@@ -75,8 +76,13 @@ final class LabFederation implements AutoCloseable {
 
     /** Retries assertions once a second, for at most two minutes. */
     static void eventually(ThrowingRunnable assertions) {
+        eventually(Duration.ZERO, assertions);
+    }
+
+    /** Retries assertions for two minutes longer than a delay that Portolan keeps on purpose. */
+    static void eventually(Duration delay, ThrowingRunnable assertions) {
         Awaitility.await()
-                .atMost(EVENTUALLY_TIMEOUT)
+                .atMost(EVENTUALLY_TIMEOUT.plus(delay))
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofSeconds(1))
                 .untilAsserted(assertions);
@@ -120,6 +126,16 @@ final class LabFederation implements AutoCloseable {
     /** Returns everything that a control node has logged. */
     String controlLog(int node) {
         return read(nodeDirectory(node).resolve("log"));
+    }
+
+    /** Runs Helm against a member. */
+    CommandResult helm(String member, String... arguments) {
+        List<String> command =
+                inLabNetwork(
+                        ExternalPrograms.require("helm").toString(),
+                        "--kubeconfig=" + memberKubeconfig(member));
+        command.addAll(List.of(arguments));
+        return CommandResult.run(command, "");
     }
 
     /** Runs the {@code portolan} CLI against the first control node. */

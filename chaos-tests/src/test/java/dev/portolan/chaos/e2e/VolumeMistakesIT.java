@@ -5,6 +5,7 @@ import static dev.portolan.chaos.e2e.LabFederation.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.fixture.ExternalPrograms;
+import dev.portolan.model.placement.PodRefusal;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -344,7 +345,31 @@ class VolumeMistakesIT {
         assertThat(attemptMove("relocate", "--to", "alpha"))
                 .contains("was reversed, because alpha cannot start", "nothing is lost");
 
-        awaitContent("later");
+        eventually(() -> assertThat(inPod("cat /data/file")).isEqualTo("later"));
+        eventually(() ->
+                assertThat(status("phase") + ": " + status("reason"))
+                        .startsWith("Degraded")
+                        .contains("alpha refuses its pods", "no-pods"));
+        alpha.run("delete", "resourcequota/no-pods");
+        eventually(
+                PodRefusal.RETRY_DELAY,
+                () -> assertThat(status("phase")).as(status("reason")).isEqualTo("Protected"));
+    }
+
+    @Test
+    void theChartRefusesToRemoveAnAgentThatHoldsVolumes() {
+        CommandResult upgrade =
+                federation.helm(
+                        "gamma",
+                        "template",
+                        HelmRelease.chart("portolan-agent"),
+                        "--dry-run=server",
+                        "--api-versions=portolan.dev/v1alpha1/VolumeGroup",
+                        "--namespace=portolan-system",
+                        "--set=member=gamma,federation=f,controlNodes={https://c:8443},volumes=false");
+
+        assertThat(upgrade.exitCode()).isNotZero();
+        assertThat(upgrade.err()).contains("holds the protected volumes of " + namespace.name());
     }
 
     private String attemptMove(String verb, String... options) {

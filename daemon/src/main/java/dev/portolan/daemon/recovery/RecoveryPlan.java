@@ -3,7 +3,6 @@ package dev.portolan.daemon.recovery;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.report.ExplainReport;
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.ProtectedApplication;
@@ -16,13 +15,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 
 /** The moves that a recovery would make, in order, with the loss to expect from each. Pure. */
 public record RecoveryPlan(RecoveryOperation.Type type, List<Move> moves) {
-    /** The reasons of conditions under which the controller refuses every operation. */
-    private static final Set<String> HOLD_REASONS = Set.of("NoPolicy", "StaleVolumes");
 
     public RecoveryPlan {
         moves = List.copyOf(moves);
@@ -98,7 +94,7 @@ public record RecoveryPlan(RecoveryOperation.Type type, List<Move> moves) {
                 to.filter(_ -> isFailover).flatMap(member -> snapshotTime(status, member));
         boolean needsCopy = isFailover || type == RecoveryOperation.Type.Drill;
         String problem = "";
-        if (status.conditions().stream().map(Condition::reason).anyMatch(HOLD_REASONS::contains)) {
+        if (status.refusesOperations()) {
             problem = status.reason();
         } else if (to.isEmpty()) {
             problem =

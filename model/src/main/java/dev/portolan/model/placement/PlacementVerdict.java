@@ -45,9 +45,28 @@ public record PlacementVerdict(
     /** The {@code refusedBy} of a cluster for which an override fails. */
     public static final String OVERRIDE_FAILS = "overrides";
 
-    private static final Set<String> DATA_LOCALITY_FILTERS = Set.of("primary", "volume-affinity");
+    /** The {@code refusedBy} of a cluster that is not the primary of the protected volumes. */
+    public static final String NOT_PRIMARY = "primary";
 
-    private static final Set<String> ROOM_FILTERS = Set.of("nodes", "pending", "quota", "capacity");
+    /** The {@code refusedBy} of a cluster that lacks the workload's volumes. */
+    public static final String LACKS_VOLUMES = "volume-affinity";
+
+    /** The {@code refusedBy} of a cluster without a node that the pods may run on. */
+    public static final String NO_ELIGIBLE_NODE = "nodes";
+
+    /** The {@code refusedBy} of a cluster where the pods stay pending, or are refused. */
+    public static final String PODS_STUCK = "pending";
+
+    /** The {@code refusedBy} of a cluster where the pods would exceed a PlacementQuota. */
+    public static final String OVER_QUOTA = "quota";
+
+    /** The {@code refusedBy} of a cluster that has no free capacity for a pod. */
+    public static final String FULL = "capacity";
+
+    private static final Set<String> DATA_LOCALITY_FILTERS = Set.of(NOT_PRIMARY, LACKS_VOLUMES);
+
+    private static final Set<String> ROOM_FILTERS =
+            Set.of(NO_ELIGIBLE_NODE, PODS_STUCK, OVER_QUOTA, FULL);
 
     public PlacementVerdict {
         scores = Json.listOrEmpty(scores);

@@ -121,6 +121,12 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
             Optional<DrillResult> lastDrill,
             List<Divergence.Located> divergences,
             Map<String, List<RestorePoint>> restorePoints) {
+        /** The reason of the conditions while the ReplicationPolicy does not exist. */
+        public static final String NO_POLICY = "NoPolicy";
+
+        /** The reason of a condition while only a person can tell which volumes are current. */
+        public static final String STALE_VOLUMES = "StaleVolumes";
+
         public static final Status EMPTY =
                 new Status(
                         Optional.empty(),
@@ -189,6 +195,16 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
 
         public Status withReplicas(List<ReplicaStatus> newReplicas) {
             return with(copy -> copy.replicas = newReplicas);
+        }
+
+        /** Returns true if a condition has the reason. */
+        public boolean hasReason(String conditionReason) {
+            return conditions.stream().map(Condition::reason).anyMatch(conditionReason::equals);
+        }
+
+        /** Returns true if every RecoveryOperation would fail, for the {@link #reason}. */
+        public boolean refusesOperations() {
+            return hasReason(NO_POLICY) || hasReason(STALE_VOLUMES);
         }
 
         public Status withConditions(List<Condition> newConditions) {

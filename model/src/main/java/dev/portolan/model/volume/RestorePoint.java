@@ -143,7 +143,7 @@ public record RestorePoint(Generation generation, Instant time, Optional<Source>
                             .map(time ->
                                     " that is as new as the planned one of "
                                             + time
-                                            + ", which retention has deleted since")
+                                            + ", which is no longer listed")
                             .orElse("");
         }
     }

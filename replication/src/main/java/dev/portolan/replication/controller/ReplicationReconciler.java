@@ -83,7 +83,7 @@ public final class ReplicationReconciler {
                             ? List.of()
                             : List.of(new ReplicationEffect.UpdateStatus(status)),
                     OperationDecider.failAll(
-                            view.operations(), "NoPolicy", status.reason(), now.wall()));
+                            view.operations(), Status.NO_POLICY, status.reason(), now.wall()));
         }
         var context =
                 new RecoveryContext(

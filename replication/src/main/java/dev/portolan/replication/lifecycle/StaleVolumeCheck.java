@@ -1,5 +1,7 @@
 package dev.portolan.replication.lifecycle;
 
+import static dev.portolan.model.volume.ProtectedApplication.Status.STALE_VOLUMES;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Condition;
@@ -21,7 +23,6 @@ import java.util.Optional;
  * are current. Pure.
  */
 public final class StaleVolumeCheck {
-    private static final String REASON = "StaleVolumes";
 
     private StaleVolumeCheck() {}
 
@@ -43,12 +44,17 @@ public final class StaleVolumeCheck {
                 .map(message ->
                         status.withPhase(ProtectionPhase.Protecting.name(), message)
                                 .withConditions(
-                                        Condition.of("Protected", false, REASON, message, now)
+                                        Condition.of(
+                                                        "Protected",
+                                                        false,
+                                                        STALE_VOLUMES,
+                                                        message,
+                                                        now)
                                                 .mergeInto(status.conditions())));
     }
 
     public static boolean isOnHold(ProtectedApplication.Status status) {
-        return status.conditions().stream().map(Condition::reason).anyMatch(REASON::equals);
+        return status.hasReason(STALE_VOLUMES);
     }
 
     /** Finds a grant that was never released, because the finalizer was removed by hand. */

@@ -124,9 +124,7 @@ final class OperationAdmission {
                                         .primary()
                                         .filter(view::isReady)
                                         .isPresent())
-                .map(problem ->
-                        new Rejection(
-                                "InvalidTarget", problem + "; the application was not moved"));
+                .map(problem -> new Rejection("InvalidTarget", notMoved(problem)));
     }
 
     private static Optional<Rejection> checkReplica(
@@ -192,6 +190,10 @@ final class OperationAdmission {
         return Optional.ofNullable(view.members().get(target))
                 .flatMap(member -> planner.rejectionReason(input, member, context.now().wall()))
                 .map(problem -> new Rejection("InvalidTarget", target + " " + problem));
+    }
+
+    static String notMoved(String problem) {
+        return problem + "; the application was not moved";
     }
 
     static String primaryNotReady(ClusterName primary) {

@@ -190,18 +190,14 @@ public final class OperationDecider {
             if (obstacle.isPresent()) {
                 return status.failed(
                         obstacle.get().reason().name(),
-                        "on "
-                                + member
-                                + ", "
-                                + obstacle.get().message()
-                                + "; the application was not moved",
+                        OperationAdmission.notMoved(
+                                "on " + member + ", " + obstacle.get().message()),
                         now);
             }
         }
         Optional<String> refusal = view.reasonNotToRunOn(target);
         if (refusal.isPresent()) {
-            return status.failed(
-                    "InvalidTarget", refusal.get() + "; the application was not moved", now);
+            return status.failed("InvalidTarget", OperationAdmission.notMoved(refusal.get()), now);
         }
         return status.running(
                 "Seeding",

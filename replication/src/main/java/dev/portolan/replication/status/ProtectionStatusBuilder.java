@@ -114,11 +114,17 @@ public final class ProtectionStatusBuilder {
         Status before = application.status();
         String message = "ReplicationPolicy " + application.spec().policyRef() + " not found";
         List<Condition> conditions =
-                Condition.of(PROTECTED, false, "NoPolicy", message, now)
+                Condition.of(PROTECTED, false, ProtectedApplication.Status.NO_POLICY, message, now)
                         .mergeInto(before.conditions());
         for (String type : List.of(RPO_MET, FENCED)) {
             conditions =
-                    new Condition(type, "Unknown", "NoPolicy", message, now).mergeInto(conditions);
+                    new Condition(
+                                    type,
+                                    "Unknown",
+                                    ProtectedApplication.Status.NO_POLICY,
+                                    message,
+                                    now)
+                            .mergeInto(conditions);
         }
         return before.withPhase(ProtectionPhase.Protecting.name(), message)
                 .withConditions(conditions);

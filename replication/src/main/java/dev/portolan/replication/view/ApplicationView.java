@@ -294,20 +294,24 @@ public record ApplicationView(
     public Optional<String> reasonNotToRunOn(ClusterName member) {
         int pods = placement.map(placed -> placed.spec().replicas()).orElse(0);
         return verdicts.stream()
-                .filter(verdict -> verdict.cluster().equals(member) && verdict.replicas() < pods)
-                .filter(verdict -> !verdict.refusedBy().equals(PlacementVerdict.NOT_READY))
+                .filter(verdict -> verdict.cluster().equals(member))
                 .findFirst()
-                .flatMap(verdict ->
-                        !verdict.allowsWithData()
-                                ? Optional.of(verdict.reason())
-                                : Optional.of(
-                                                "%d of its %d pods fit"
-                                                        .formatted(verdict.fits(), pods))
-                                        .filter(_ ->
-                                                verdict.replicas() == 0
-                                                        && verdict.fits() >= 0
-                                                        && verdict.fits() < pods))
+                .flatMap(verdict -> reasonNotToRun(verdict, pods))
                 .map(reason -> member + " could not run the workload: " + reason);
+    }
+
+    private static Optional<String> reasonNotToRun(PlacementVerdict verdict, int pods) {
+        if (verdict.replicas() >= pods || verdict.refusedBy().equals(PlacementVerdict.NOT_READY)) {
+            return Optional.empty();
+        }
+        if (!verdict.allowsWithData()) {
+            return Optional.of(verdict.reason());
+        }
+        boolean isTooSmall =
+                verdict.replicas() == 0 && verdict.fits() >= 0 && verdict.fits() < pods;
+        return isTooSmall
+                ? Optional.of("%d of its %d pods fit".formatted(verdict.fits(), pods))
+                : Optional.empty();
     }
 
     public boolean isReady(ClusterName member) {

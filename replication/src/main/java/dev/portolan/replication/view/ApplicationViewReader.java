@@ -114,6 +114,8 @@ public final class ApplicationViewReader {
         Set<ClusterName> involved = involvedIn(application, operations);
         List<GroupView> groups = readGroups(layout.claims().keySet(), layout, clusters, involved);
         List<GroupView> surplus = readGroups(layout.surplus(), layout, clusters, involved);
+        // The decision to stop the application must not rest on an old verdict.
+        boolean mayStopSoon = !operations.isEmpty() && application.status().recovery().isEmpty();
         var view =
                 new ApplicationView(
                         application,
@@ -121,13 +123,7 @@ public final class ApplicationViewReader {
                         get(Placement.key(ref)).flatMap(stored -> parse(stored, Placement::read)),
                         workload.map(document ->
                                         verdictCache.get(
-                                                application.workloadKey(),
-                                                document,
-                                                !operations.isEmpty()
-                                                        && application
-                                                                .status()
-                                                                .recovery()
-                                                                .isEmpty()))
+                                                application.workloadKey(), document, mayStopSoon))
                                 .orElse(List.of()),
                         clusters,
                         groups,

@@ -1,5 +1,9 @@
 package dev.portolan.replication.view;
 
+import com.google.common.base.Ticker;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+
 import dev.portolan.model.placement.PlacementPreview;
 import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.resource.Document;
@@ -10,11 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A cache of the scheduler's per-cluster verdicts for protected workloads. A volume replica is
@@ -26,14 +28,18 @@ public final class PlacementVerdictCache {
     private static final Duration TTL = Duration.ofSeconds(10);
 
     private final PlacementPreview preview;
-    private final InstantSource clock;
-    private final Map<ResourceKey, CacheEntry> entries = new ConcurrentHashMap<>();
-
-    private record CacheEntry(Instant loadedAt, List<PlacementVerdict> verdicts) {}
+    private final Cache<ResourceKey, List<PlacementVerdict>> entries;
 
     public PlacementVerdictCache(PlacementPreview preview, InstantSource clock) {
         this.preview = preview;
-        this.clock = clock;
+        var ticker =
+                new Ticker() {
+                    @Override
+                    public long read() {
+                        return TimeUnit.MILLISECONDS.toNanos(clock.millis());
+                    }
+                };
+        entries = CacheBuilder.newBuilder().ticker(ticker).expireAfterWrite(TTL).build();
     }
 
     /**
@@ -43,15 +49,12 @@ public final class PlacementVerdictCache {
      * @throws dev.portolan.model.resource.StoreException if the placement preview is unavailable
      */
     List<PlacementVerdict> get(ResourceKey key, Document workload, boolean fresh) {
-        Instant now = clock.instant();
-        entries.values().removeIf(entry -> !entry.loadedAt().plus(TTL).isAfter(now));
-        CacheEntry cached = entries.get(key);
-        if (cached == null || fresh) {
-            // Not computeIfAbsent: a slow preview must not block other applications.
-            cached = new CacheEntry(now, load(key, workload));
-            entries.put(key, cached);
+        List<PlacementVerdict> verdicts = fresh ? null : entries.getIfPresent(key);
+        if (verdicts == null) {
+            verdicts = load(key, workload);
+            entries.put(key, verdicts);
         }
-        return cached.verdicts();
+        return verdicts;
     }
 
     private List<PlacementVerdict> load(ResourceKey key, Document workload) {

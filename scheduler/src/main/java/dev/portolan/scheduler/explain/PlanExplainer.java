@@ -8,10 +8,8 @@ import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.scheduler.divide.ReplicaAllocation;
-import dev.portolan.scheduler.filter.CapacityFilter;
 import dev.portolan.scheduler.filter.ClusterFilter;
 import dev.portolan.scheduler.filter.FilterResult;
-import dev.portolan.scheduler.filter.PrimaryVolumeFilter;
 import dev.portolan.scheduler.filter.QuotaFilter;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
@@ -191,10 +189,7 @@ public final class PlanExplainer {
     /** Returns false for an unused cluster that was rejected before its capacity was checked. */
     private boolean isCapacityRelevant(int cluster) {
         ClusterFilter refusedBy = ranking.filterResults().rejectedBy(cluster);
-        return refusedBy == null
-                || context.isAssignedTo(cluster)
-                || refusedBy instanceof CapacityFilter
-                || refusedBy instanceof PrimaryVolumeFilter;
+        return refusedBy == null || context.isAssignedTo(cluster) || refusedBy.reportsFit();
     }
 
     /** Computes {@link Plan#capacityLimited}. */

@@ -1,5 +1,6 @@
 package dev.portolan.scheduler.filter;
 
+import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
 /**
@@ -10,7 +11,12 @@ import dev.portolan.scheduler.fleet.SchedulingContext;
 public final class CapacityFilter implements ClusterFilter {
     @Override
     public String name() {
-        return "capacity";
+        return PlacementVerdict.FULL;
+    }
+
+    @Override
+    public boolean reportsFit() {
+        return true;
     }
 
     @Override

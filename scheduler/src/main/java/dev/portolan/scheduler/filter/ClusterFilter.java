@@ -10,6 +10,11 @@ public interface ClusterFilter {
     /** Returns the short name under which rejections are reported. */
     String name();
 
+    /** Returns true if the verdict on a rejected cluster still says how many pods would fit. */
+    default boolean reportsFit() {
+        return false;
+    }
+
     /** Records a result for every cluster that the filter rejects. */
     void apply(SchedulingContext context, FilterResults results);
 

@@ -3,10 +3,12 @@ package dev.portolan.scheduler.filter;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.NodePool;
 import dev.portolan.model.cluster.Taint;
+import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.workload.NodeConstraints;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -15,9 +17,16 @@ import java.util.stream.Collectors;
  * pods may still run, and {@link PendingFilter} moves those that do not.
  */
 public final class NodeFilter implements ClusterFilter {
+    /** The keys of the taints by which Kubernetes marks a node as cordoned or not ready. */
+    private static final Set<String> UNAVAILABILITY_TAINTS =
+            Set.of(
+                    "node.kubernetes.io/unschedulable",
+                    "node.kubernetes.io/not-ready",
+                    "node.kubernetes.io/unreachable");
+
     @Override
     public String name() {
-        return "nodes";
+        return PlacementVerdict.NO_ELIGIBLE_NODE;
     }
 
     @Override
@@ -46,6 +55,7 @@ public final class NodeFilter implements ClusterFilter {
                 pools.stream()
                         .flatMap(pool -> pool.taints().stream())
                         .filter(taint -> !constraints.tolerates(taint))
+                        .filter(taint -> !UNAVAILABILITY_TAINTS.contains(taint.key()))
                         .map(Taint::display)
                         .distinct()
                         .collect(Collectors.joining(", "));

@@ -1,6 +1,7 @@
 package dev.portolan.scheduler.filter;
 
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.util.Optional;
@@ -13,7 +14,7 @@ import java.util.Optional;
 public final class PendingFilter implements ClusterFilter {
     @Override
     public String name() {
-        return "pending";
+        return PlacementVerdict.PODS_STUCK;
     }
 
     @Override

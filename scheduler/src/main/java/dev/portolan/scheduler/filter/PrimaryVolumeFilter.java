@@ -1,5 +1,6 @@
 package dev.portolan.scheduler.filter;
 
+import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.placement.VolumeLocation;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
@@ -13,7 +14,12 @@ import java.util.Optional;
 public final class PrimaryVolumeFilter implements ClusterFilter {
     @Override
     public String name() {
-        return "primary";
+        return PlacementVerdict.NOT_PRIMARY;
+    }
+
+    @Override
+    public boolean reportsFit() {
+        return true;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.portolan.scheduler.filter;
 
+import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.scheduler.fleet.QuotaAllowance;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
@@ -10,7 +11,7 @@ import dev.portolan.scheduler.fleet.SchedulingContext;
 public final class QuotaFilter implements ClusterFilter {
     @Override
     public String name() {
-        return "quota";
+        return PlacementVerdict.OVER_QUOTA;
     }
 
     @Override

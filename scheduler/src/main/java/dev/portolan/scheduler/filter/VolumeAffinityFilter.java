@@ -3,6 +3,7 @@ package dev.portolan.scheduler.filter;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.ClaimLocations;
 import dev.portolan.model.placement.PlacementRequest;
+import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.scheduler.fleet.SchedulingContext;
@@ -25,7 +26,7 @@ import java.util.TreeSet;
 public final class VolumeAffinityFilter implements ClusterFilter {
     @Override
     public String name() {
-        return "volume-affinity";
+        return PlacementVerdict.LACKS_VOLUMES;
     }
 
     @Override
