@@ -509,6 +509,9 @@ spec:
                   failure:
                     type: "string"
                     description: "The reason why a restore would fail. Empty if the trial passed or was inconclusive."
+                  pending:
+                    type: "boolean"
+                    description: "True while a secondary has not yet tried its storage with the current settings."
               generationEpoch:
                 type: "integer"
                 format: "int64"

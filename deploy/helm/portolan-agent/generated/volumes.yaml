@@ -75,7 +75,7 @@ spec:
             - {name: MALLOC_ARENA_MAX, value: "2"}
             - name: JDK_JAVA_OPTIONS
               value: -Xms32m -Xmx384m -XX:+UseSerialGC -XX:-UsePerfData -XX:+UseCompactObjectHeaders -XX:CompileThresholdScaling=2
-          # If the watchdog was killed with the agent, it must not wait for the JVM.
+          # Replaces an older watchdog. If that was killed with the agent, the new one must not wait for the JVM.
           lifecycle: {postStart: {exec: {command: [/opt/portolan/fence, watchdog, /run/portolan]}}}
           # A rolling update must not go on before the new agent renews the leases of its node.
           startupProbe: {exec: {command: [/opt/portolan/fence, exists, /tmp/started]}, periodSeconds: 2, timeoutSeconds: 10, failureThreshold: 300}

@@ -3,7 +3,7 @@
 //   fence gate            the init container of a protected pod: blocks until it is admitted
 //   fence admit PID       lets a gate exit
 //   fence exists FILE     the agent's startup probe: succeeds if the file exists
-//   fence watchdog DIR    starts the node's watchdog unless it runs; --here keeps it in the caller's mount namespace and cgroups
+//   fence watchdog DIR    starts the node's watchdog, or replaces it; --here keeps it in the caller's mount namespace and cgroups
 //
 // The watchdog reads DIR/*.lease. The first line of such a file has a deadline and the start of a pause, in milliseconds of
 // CLOCK_BOOTTIME, which also counts a suspend. Each further line is the cgroup directory of a pod, with or without the prefix "pause ".
@@ -23,7 +23,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
@@ -161,33 +160,38 @@ static void move_to_node(void) {
     }
 }
 
+// A successor renames its own file over watchdog.pid once it runs, so the node is never without a watchdog. Two do no harm.
+static bool is_replaced(int pid_file) {
+    struct stat status;
+    return fstat(pid_file, &status) == 0 && status.st_nlink == 0 && access("watchdog.pid", F_OK) == 0;
+}
+
 static int watchdog(const char *directory, bool here) {
     if (!here) move_to_node();
     if ((mkdir(directory, 0755) != 0 && errno != EEXIST) || chdir(directory) != 0) fail("enter the lease directory");
-    int lock = open("watchdog.pid", O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-    if (lock < 0) fail("open watchdog.pid");
-    if (flock(lock, LOCK_EX | LOCK_NB) != 0) {
-        if (errno == EWOULDBLOCK) return 0;
-        fail("lock watchdog.pid");
-    }
+    char draft[] = "watchdog.pid.XXXXXX";
+    int pid_file = mkostemp(draft, O_CLOEXEC);
+    if (pid_file < 0) fail("create watchdog.pid");
     // Some nodes deny these two and mlockall. The watchdog works without them, but is more exposed to overload.
     write_text("/proc/self", "oom_score_adj", "-1000");
     setpriority(PRIO_PROCESS, 0, -20);
     pid_t child = fork();
     if (child < 0) fail("fork");
     if (child > 0) {
-        if (ftruncate(lock, 0) != 0 || dprintf(lock, "%d", child) < 0) fail("write watchdog.pid");
-        return 0;
+        if (dprintf(pid_file, "%d", child) >= 0 && rename(draft, "watchdog.pid") == 0) return 0;
+        kill(child, SIGKILL);
+        fail("write watchdog.pid");
     }
     setsid();
     int null = open("/dev/null", O_RDWR);
     for (int stream = 0; stream <= 2; stream++) dup2(null, stream);
     mlockall(MCL_CURRENT);
-    while (true) {
+    while (!is_replaced(pid_file)) {
         for_each("*.lease", expire_if_due);
         for_each("*.expired", kill_pods);
         usleep(TICK_MICROS);
     }
+    return 0;
 }
 
 int main(int count, char **arguments) {

@@ -298,9 +298,10 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
      * @param token the {@link Spec#trial} that it answers
      * @param failure the reason why a restore would fail; empty if the trial passed or was
      *     inconclusive
+     * @param pending true while a secondary has not yet tried its storage with the current settings
      */
-    public record TrialResult(String token, String failure) {
-        public static final TrialResult NONE = new TrialResult("", "");
+    public record TrialResult(String token, String failure, boolean pending) {
+        public static final TrialResult NONE = new TrialResult("", "", false);
 
         public TrialResult {
             token = token == null ? "" : token;

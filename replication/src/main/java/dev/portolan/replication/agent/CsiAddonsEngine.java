@@ -115,7 +115,7 @@ final class CsiAddonsEngine implements ReplicationEngine {
     @Override
     public VolumeGroup.TrialResult trialResult(String token) {
         // The storage promotes its own copy, so there is no restore to try.
-        return new VolumeGroup.TrialResult(token, "");
+        return new VolumeGroup.TrialResult(token, "", false);
     }
 
     @Override

@@ -86,8 +86,10 @@ final class TrialRunner {
     private volatile Optional<Request> requested = Optional.empty();
     private volatile Optional<Answer> answer = Optional.empty();
 
-    // All belong to the thread of run(). An earlier agent may have left objects behind.
-    private Optional<String> passedSettings = Optional.empty();
+    private volatile Optional<Question> followed = Optional.empty();
+    private volatile String passedSettings;
+
+    // Both belong to the thread of run(). An earlier agent may have left objects behind.
     private boolean mayHaveLeftovers = true;
     private long cleanupNanos;
 
@@ -96,11 +98,13 @@ final class TrialRunner {
         pollInterval = environment.options().pollInterval();
         this.group = group;
         passedFile = directory.resolve(PASSED_FILE);
+        passedSettings = readPassed();
         cleanupNanos = nanos();
     }
 
     /** Sets the generation that this member may have to restore. Without one, no trial runs. */
     void follow(VolumeGroup.Spec spec, Optional<Subject> subject) {
+        followed = Optional.of(Question.of(spec));
         requested = subject.map(found -> new Request(Question.of(spec), spec, found));
     }
 
@@ -115,9 +119,24 @@ final class TrialRunner {
     }
 
     VolumeGroup.TrialResult result() {
-        return answer.map(last ->
-                        new VolumeGroup.TrialResult(last.question().token(), last.failure()))
-                .orElse(VolumeGroup.TrialResult.NONE);
+        Optional<Answer> last = answer;
+        boolean pending =
+                followed.filter(question ->
+                                lacksPassedTrial(question)
+                                        && answerWithSettingsOf(question).isEmpty())
+                        .isPresent();
+        return new VolumeGroup.TrialResult(
+                last.map(found -> found.question().token()).orElse(""),
+                last.map(Answer::failure).orElse(""),
+                pending);
+    }
+
+    private boolean lacksPassedTrial(Question question) {
+        return question.standby() && !question.settings().equals(passedSettings);
+    }
+
+    private Optional<Answer> answerWithSettingsOf(Question question) {
+        return answer.filter(found -> found.question().settings().equals(question.settings()));
     }
 
     /** Returns the failure of a secondary's last trial. */
@@ -144,14 +163,12 @@ final class TrialRunner {
     }
 
     private boolean isDue(Question question) {
-        Optional<Answer> last =
-                answer.filter(found -> found.question().settings().equals(question.settings()));
+        Optional<Answer> last = answerWithSettingsOf(question);
         if (!question.token().isEmpty()
                 && last.filter(found -> found.question().equals(question)).isEmpty()) {
             return true;
         }
-        return question.standby()
-                && !question.settings().equals(passedSettings())
+        return lacksPassedTrial(question)
                 && last.filter(found ->
                                 found.question().standby()
                                         && nanos() - found.endNanos()
@@ -246,26 +263,18 @@ final class TrialRunner {
                 && requested.filter(request -> request.question().equals(question)).isPresent();
     }
 
-    private String passedSettings() {
-        if (passedSettings.isEmpty()) {
-            try {
-                passedSettings =
-                        Optional.of(
-                                Files.exists(passedFile)
-                                        ? new String(
-                                                Files.readAllBytes(passedFile),
-                                                StandardCharsets.UTF_8)
-                                        : "");
-            } catch (IOException e) {
-                throw new ReplicationException("cannot read " + passedFile, e);
-            }
+    private String readPassed() {
+        try {
+            return Files.exists(passedFile) ? Files.readString(passedFile) : "";
+        } catch (IOException e) {
+            LOG.warn("event=trial-result-unreadable group={} reason=\"{}\"", group, e.getMessage());
+            return "";
         }
-        return passedSettings.orElseThrow();
     }
 
     /** Stores the settings of a trial that passed. Without the file, a restart only repeats it. */
     private void rememberPassed(String settings) {
-        passedSettings = Optional.of(settings);
+        passedSettings = settings;
         try {
             if (settings.isEmpty()) {
                 Files.deleteIfExists(passedFile);

@@ -2,6 +2,8 @@ package dev.portolan.replication.controller;
 
 import static dev.portolan.controller.Controller.Concurrency.PER_KEY;
 
+import com.google.common.base.Ticker;
+
 import dev.portolan.controller.Controller;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.EventSink;
@@ -53,7 +55,8 @@ public final class ReplicationControllers {
                                 ports.store(),
                                 ports.members(),
                                 ports.epochs(),
-                                new PlacementVerdictCache(ports.placements(), ports.clock()),
+                                new PlacementVerdictCache(
+                                        ports.placements(), Ticker.systemTicker()),
                                 requests,
                                 options.memberTimeout());
         return List.of(

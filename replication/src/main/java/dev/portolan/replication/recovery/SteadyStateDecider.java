@@ -111,12 +111,25 @@ final class SteadyStateDecider {
                     ProtectionPhase.Protecting,
                     unguarded + "; a failover would need an attestation");
         }
-        return FailoverReadiness.problemOfReplicas(state, replicas)
-                .map(problem -> state.writable(ProtectionPhase.Degraded, problem))
-                .orElseGet(() ->
-                        state.writable(
-                                ProtectionPhase.Protected,
-                                grant.primary() + " is primary in epoch " + grant.epoch()));
+        Optional<String> problem = FailoverReadiness.problemOfReplicas(state, replicas);
+        if (problem.isPresent()) {
+            return state.writable(ProtectionPhase.Degraded, problem.get());
+        }
+        List<ClusterName> untried =
+                replicas.stream()
+                        .filter(replica ->
+                                state.volumeGroupOn(replica)
+                                        .orElseThrow()
+                                        .status()
+                                        .trial()
+                                        .pending())
+                        .toList();
+        return replicas.size() - untried.size() < state.context().policy().replicas()
+                ? state.writable(
+                        ProtectionPhase.Protecting, "waiting for a trial restore on " + untried)
+                : state.writable(
+                        ProtectionPhase.Protected,
+                        grant.primary() + " is primary in epoch " + grant.epoch());
     }
 
     private static String agentMessages(GroupState state) {

@@ -14,9 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A cache of the scheduler's per-cluster verdicts for protected workloads. A volume replica is
@@ -30,15 +28,8 @@ public final class PlacementVerdictCache {
     private final PlacementPreview preview;
     private final Cache<ResourceKey, List<PlacementVerdict>> entries;
 
-    public PlacementVerdictCache(PlacementPreview preview, InstantSource clock) {
+    public PlacementVerdictCache(PlacementPreview preview, Ticker ticker) {
         this.preview = preview;
-        var ticker =
-                new Ticker() {
-                    @Override
-                    public long read() {
-                        return TimeUnit.MILLISECONDS.toNanos(clock.millis());
-                    }
-                };
         entries = CacheBuilder.newBuilder().ticker(ticker).expireAfterWrite(TTL).build();
     }
 

@@ -420,7 +420,8 @@ public final class SimulatedAgent {
                         .withLease(fence.leaseStatus(""))
                         .withObstacle(obstacle())
                         .withTrial(
-                                new VolumeGroup.TrialResult(observedSpec.orElseThrow().trial(), ""))
+                                new VolumeGroup.TrialResult(
+                                        observedSpec.orElseThrow().trial(), "", false))
                         .withRetained(
                                 new RestorePoint.Report(
                                         generations.descendingMap().values().stream()

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.model.resource.ResourceType;
@@ -36,6 +38,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 
 /**
  * Makes an operator's mistakes, with real agents, directories and sockets. None may cost the last
@@ -332,6 +335,22 @@ class MistakesIT {
         } finally {
             holder.destroyForcibly();
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void isNotProtectedWhileAReplicaTriesItsStorage() {
+        var storageAnswers = new CountDownLatch(1);
+        federation.member("lon").createClaimDirectory(CLAIM);
+        federation
+                .member("lon")
+                .beforeMount(() -> Uninterruptibles.awaitUninterruptibly(storageAnswers, TIMEOUT));
+
+        federation.editPolicy(spec -> spec.put("skipOwners", true));
+
+        assertThat(awaitPhase("Protecting")).isEqualTo("waiting for a trial restore on [lon]");
+        storageAnswers.countDown();
+        awaitPhase("Protected");
     }
 
     @Test

@@ -1,5 +1,7 @@
 package dev.portolan.replication.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -131,6 +133,22 @@ final class FakeNode implements NodeApi, AutoCloseable {
                             }
                         });
         return process;
+    }
+
+    /** Starts a watchdog as a new container of the agent does, and returns the one before it. */
+    ProcessHandle replaceWatchdog() throws IOException, InterruptedException {
+        long pid = Long.parseLong(Files.readString(directory.resolve("run/watchdog.pid")));
+        ProcessHandle former = ProcessHandle.of(pid).orElseThrow();
+        assertThat(
+                        new ProcessBuilder(
+                                        program.toString(),
+                                        "watchdog",
+                                        directory + "/run",
+                                        "--here")
+                                .start()
+                                .waitFor())
+                .isZero();
+        return former;
     }
 
     void killWatchdog() throws IOException {

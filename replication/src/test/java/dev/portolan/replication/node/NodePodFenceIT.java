@@ -145,6 +145,19 @@ class NodePodFenceIT {
     }
 
     @Test
+    void aNewWatchdogEndsTheOldOneAndTakesOverItsPods() throws Exception {
+        Process database = node.startApplication("db-0");
+        fence.extend(DATA, LONG_LEASE);
+
+        ProcessHandle former = node.replaceWatchdog();
+
+        await().until(() -> !Files.exists(Path.of("/proc/" + former.pid() + "/cwd")));
+        assertThat(database.isAlive()).isTrue();
+        fence.extend(DATA, SHORT_LEASE);
+        assertThat(database.waitFor()).isEqualTo(KILLED);
+    }
+
+    @Test
     void aRestartedAgentThawsWhatItsPredecessorFroze() throws Exception {
         node.startApplication("db-0");
         Path freeze = node.cgroup("db-0").resolve("cgroup.freeze");

@@ -193,6 +193,7 @@ spec:
                   properties:
                     token: {type: string, description: The spec.trial that it answers.}
                     failure: {type: string, description: The reason why a restore would fail. Empty if the trial passed or was inconclusive.}
+                    pending: {type: boolean, description: True while a secondary has not yet tried its storage with the current settings.}
                 generationEpoch: {type: integer, format: int64, minimum: 0, description: The epoch in which the latest snapshot was taken.}
                 stepDown:
                   type: object
