@@ -9,6 +9,7 @@ import dev.portolan.benchmarks.ToolOutput;
 import dev.portolan.daemon.client.ConditionPoller;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -18,14 +19,17 @@ import java.util.function.Consumer;
 
 /**
  * The suite {@code portolan bench cli}: the time that common commands take against the demo, from
- * the start of {@code ./portolan} to its exit. The demo's ports must be free.
+ * the start of the launcher to its exit, in a built checkout and from the unpacked release. The
+ * demo's ports must be free.
  */
 final class CliSuite implements BenchmarkSuite {
     private static final Duration DEMO_TIMEOUT = Duration.ofMinutes(3);
 
     /** The last line of the output has the elapsed, user and system time in seconds. */
     private static final String TIMED =
-            "LC_NUMERIC=C TIMEFORMAT='took %R %U %S'; time KUBECONFIG=\"$0\" ./portolan $1";
+            "LC_NUMERIC=C TIMEFORMAT='took %R %U %S'; time KUBECONFIG=\"$0\" \"$1\" $2";
+
+    private record Launcher(String name, Path script) {}
 
     private record TimedCommand(String words, double goalSeconds) {}
 
@@ -44,22 +48,47 @@ final class CliSuite implements BenchmarkSuite {
 
     @Override
     public void run(boolean quick, Consumer<ResultRow> rows) throws Exception {
-        DaemonLauncher.createClassArchive("--cli");
-        try (var directory = ScratchDirectory.create("portolan-bench-cli");
-                var demo =
-                        ChildProcess.start(
-                                "demo",
-                                List.of(
-                                        "env",
-                                        "PORTOLAN_OPTS=-Djava.io.tmpdir=" + directory.path(),
-                                        "./portolan",
-                                        "demo"),
-                                directory.path())) {
-            String kubeconfig = awaitKubeconfig(demo);
-            for (TimedCommand command : COMMANDS) {
-                rows.accept(measure(command, kubeconfig, quick ? 3 : 11));
+        try (var directory = ScratchDirectory.create("portolan-bench-cli")) {
+            Path released = unpackRelease(directory.path());
+            DaemonLauncher.createClassArchive("--cli");
+            try (var demo =
+                    ChildProcess.start(
+                            "demo",
+                            List.of(
+                                    "env",
+                                    "PORTOLAN_OPTS=-Djava.io.tmpdir=" + directory.path(),
+                                    "./portolan",
+                                    "demo"),
+                            directory.path())) {
+                String kubeconfig = awaitKubeconfig(demo);
+                for (Launcher launcher :
+                        List.of(
+                                new Launcher("checkout", Path.of("./portolan")),
+                                new Launcher("tarball", released))) {
+                    for (TimedCommand command : COMMANDS) {
+                        rows.accept(measure(launcher, command, kubeconfig, quick ? 3 : 11));
+                    }
+                }
             }
         }
+    }
+
+    /** Builds the tarball, unpacks it, and returns its launcher. */
+    private static Path unpackRelease(Path directory) throws IOException {
+        String tarball =
+                ToolOutput.of(List.of("env", "-u", "PORTOLAN_BUILD", "scripts/release"))
+                        .require("(?m)^(/.*\\.tar\\.gz)$")
+                        .group(1);
+        var _ =
+                ToolOutput.of(
+                        List.of(
+                                "tar",
+                                "-xf",
+                                tarball,
+                                "--strip-components=1",
+                                "-C",
+                                directory.toString()));
+        return directory.resolve("bin/portolan");
     }
 
     private static String awaitKubeconfig(ChildProcess demo) throws InterruptedException {
@@ -74,19 +103,28 @@ final class CliSuite implements BenchmarkSuite {
         return new ToolOutput(demo.readOutput()).require("export KUBECONFIG=(.+)").group(1);
     }
 
-    private static ResultRow measure(TimedCommand command, String kubeconfig, int runs)
+    private static ResultRow measure(
+            Launcher launcher, TimedCommand command, String kubeconfig, int runs)
             throws IOException {
         double[] elapsed = new double[runs];
         double[] cpu = new double[runs];
         for (int run = 0; run < runs; run++) {
             var times =
-                    ToolOutput.of(List.of("bash", "-c", TIMED, kubeconfig, command.words()))
+                    ToolOutput.of(
+                                    List.of(
+                                            "bash",
+                                            "-c",
+                                            TIMED,
+                                            kubeconfig,
+                                            launcher.script().toString(),
+                                            command.words()))
                             .require("took (\\S+) (\\S+) (\\S+)\n$");
             elapsed[run] = Double.parseDouble(times.group(1));
             cpu[run] = Double.parseDouble(times.group(2)) + Double.parseDouble(times.group(3));
         }
         return new ResultRow(
-                "portolan " + command.words() + ", median elapsed time",
+                "portolan %s, from the %s: median elapsed time"
+                        .formatted(command.words(), launcher.name()),
                 median(elapsed),
                 "s",
                 new ResultRow.Goal.AtMost(command.goalSeconds()),

@@ -5,6 +5,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 
 /**
  * Replicates a volume three times in a JVM of its own, so that its memory can be measured. Prints
@@ -15,7 +16,7 @@ public final class AgentSizedProcess {
     private AgentSizedProcess() {}
 
     /** Takes the volume, and a directory for the stores. */
-    public static void main(String[] arguments) throws IOException {
+    public static void main(String[] arguments) throws IOException, InterruptedException {
         try (var pair = new ReplicationPair(Path.of(arguments[0]), Path.of(arguments[1]))) {
             pair.replicate();
             pair.replicate();
@@ -25,6 +26,8 @@ public final class AgentSizedProcess {
                             .filter(line -> line.startsWith("VmHWM"))
                             .findFirst()
                             .orElseThrow();
+            // The receiver holds its frame buffers until it has seen the connection end.
+            Thread.sleep(Duration.ofSeconds(1));
             System.gc();
             long liveBytes =
                     ManagementFactory.getMemoryPoolMXBeans().stream()
