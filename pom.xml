@@ -833,6 +833,8 @@
             <archive>
               <addMavenDescriptor>false</addMavenDescriptor>
             </archive>
+            <!-- Builds test jars even with -Dmaven.test.skip, because other modules depend on them. -->
+            <skip>false</skip>
           </configuration>
         </plugin>
         <plugin>

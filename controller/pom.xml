@@ -57,10 +57,6 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
-            <configuration>
-              <!-- Even with -Dmaven.test.skip: other modules name this jar, be it empty. -->
-              <skip>false</skip>
-            </configuration>
           </execution>
         </executions>
       </plugin>

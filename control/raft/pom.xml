@@ -49,10 +49,6 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
-            <configuration>
-              <!-- Even with -Dmaven.test.skip: other modules name this jar, be it empty. -->
-              <skip>false</skip>
-            </configuration>
           </execution>
         </executions>
       </plugin>

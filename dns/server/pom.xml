@@ -120,10 +120,6 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
-            <configuration>
-              <!-- Even with -Dmaven.test.skip: dns/plugins depends on this jar. -->
-              <skip>false</skip>
-            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -96,18 +96,6 @@ class RepositoryTest {
 
     /** {@code ./portolan} and the release build skip the tests, but Maven resolves their jars. */
     @Test
-    void everyTestJarIsBuiltEvenWithoutTests() throws Exception {
-        assertThat(trackedFiles())
-                .filteredOn(file -> file.endsWith("pom.xml"))
-                .isNotEmpty()
-                .allSatisfy(pom ->
-                        assertThat(Files.readString(ROOT.resolve(pom)))
-                                .as(pom)
-                                .doesNotContainPattern(
-                                        "(?s)<goal>test-jar</goal>(?:(?!<skip>false<).)*?</execution>"));
-    }
-
-    @Test
     void containsNoBuildMachinePaths() throws Exception {
         assertThat(violatingLines(line -> BUILD_MACHINE_PATH.matcher(line).find())).isEmpty();
     }
