@@ -8,8 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.google.common.util.concurrent.Uninterruptibles;
-
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.model.resource.ResourceType;
@@ -38,7 +36,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Makes an operator's mistakes, with real agents, directories and sockets. None may cost the last
@@ -340,16 +338,17 @@ class MistakesIT {
     @Test
     @Tag("slow")
     void isNotProtectedWhileAReplicaTriesItsStorage() {
-        var storageAnswers = new CountDownLatch(1);
+        var storageAnswers = new CompletableFuture<Boolean>();
         federation.member("lon").createClaimDirectory(CLAIM);
-        federation
-                .member("lon")
-                .beforeMount(() -> Uninterruptibles.awaitUninterruptibly(storageAnswers, TIMEOUT));
+        federation.member("lon").beforeMount(storageAnswers::join);
 
         federation.editPolicy(spec -> spec.put("skipOwners", true));
 
-        assertThat(awaitPhase("Protecting")).isEqualTo("waiting for a trial restore on [lon]");
-        storageAnswers.countDown();
+        try {
+            assertThat(awaitPhase("Protecting")).isEqualTo("waiting for a trial restore on [lon]");
+        } finally {
+            storageAnswers.complete(true);
+        }
         awaitPhase("Protected");
     }
 
