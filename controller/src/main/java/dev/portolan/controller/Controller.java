@@ -13,6 +13,8 @@ import java.util.function.Function;
  * @param reconcilers creates a reconciler for each term, and after each expired watch
  * @param subject returns the object that a key stands for. Its namespace pays for the work, and it
  *     gets the event of a failure.
+ * @param partition returns the group of a key, such as its member. Each group has workers of its
+ *     own, so a slow one delays no other.
  * @param batchDelay the time from a change to its reconciliation, in which further changes join it
  * @param maxBackoff the longest time between two retries
  */
@@ -20,27 +22,29 @@ public record Controller<K>(
         String name,
         Function<Term, Reconciler<K>> reconcilers,
         Function<K, ResourceKey> subject,
+        Function<K, ?> partition,
         Concurrency concurrency,
         Duration batchDelay,
         Duration maxBackoff) {
     private static final Duration DEFAULT_MAX_BACKOFF = Duration.ofMinutes(2);
 
-    /** The number of reconciliations that may run at once. */
-    public enum Concurrency {
+    /**
+     * The number of reconciliations that may run at once in a partition, and in one of its
+     * namespaces.
+     */
+    public record Concurrency(int total, int perNamespace) {
         /**
          * Four, and one for each namespace, so that a namespace with a backlog delays only itself.
          */
-        PER_NAMESPACE(4, 1),
+        public static final Concurrency PER_NAMESPACE = new Concurrency(4, 1);
 
         /** One for each key, for work that waits for members and must not wait for other keys. */
-        PER_KEY(Integer.MAX_VALUE, Integer.MAX_VALUE);
+        public static final Concurrency PER_KEY =
+                new Concurrency(Integer.MAX_VALUE, Integer.MAX_VALUE);
 
-        final int total;
-        final int perNamespace;
-
-        Concurrency(int total, int perNamespace) {
-            this.total = total;
-            this.perNamespace = perNamespace;
+        /** Returns a limit of which one namespace may use three quarters. */
+        public static Concurrency shared(int total) {
+            return new Concurrency(total, Math.max(1, total * 3 / 4));
         }
     }
 
@@ -49,20 +53,37 @@ public record Controller<K>(
             String name,
             Concurrency concurrency,
             Function<Term, Reconciler<ResourceKey>> reconcilers) {
+        return of(name, concurrency, Function.identity(), reconcilers);
+    }
+
+    /** Returns a controller of other keys, which reconciles each change at once. */
+    public static <K> Controller<K> of(
+            String name,
+            Concurrency concurrency,
+            Function<K, ResourceKey> subject,
+            Function<Term, Reconciler<K>> reconcilers) {
         return new Controller<>(
                 name,
                 reconcilers,
-                Function.identity(),
+                subject,
+                _ -> name,
                 concurrency,
                 Duration.ZERO,
                 DEFAULT_MAX_BACKOFF);
     }
 
+    public Controller<K> partitionedBy(Function<K, ?> group) {
+        return new Controller<>(
+                name, reconcilers, subject, group, concurrency, batchDelay, maxBackoff);
+    }
+
     public Controller<K> withBatchDelay(Duration delay) {
-        return new Controller<>(name, reconcilers, subject, concurrency, delay, maxBackoff);
+        return new Controller<>(
+                name, reconcilers, subject, partition, concurrency, delay, maxBackoff);
     }
 
     public Controller<K> withMaxBackoff(Duration backoff) {
-        return new Controller<>(name, reconcilers, subject, concurrency, batchDelay, backoff);
+        return new Controller<>(
+                name, reconcilers, subject, partition, concurrency, batchDelay, backoff);
     }
 }

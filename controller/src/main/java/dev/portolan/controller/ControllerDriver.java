@@ -1,7 +1,6 @@
 package dev.portolan.controller;
 
 import dev.portolan.model.control.Term;
-import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoreException;
@@ -154,9 +153,13 @@ final class ControllerDriver<K> {
         }
 
         void run() throws InterruptedException {
-            try (var _ = listAndWatch()) {
+            List<ResourceStore.Subscription> subscriptions = new ArrayList<>();
+            try {
+                subscriptions.addAll(reconciler.subscribe(this::enqueue));
+                subscriptions.add(listAndWatch());
                 dispatch();
             } finally {
+                subscriptions.forEach(ResourceStore.Subscription::close);
                 synchronized (ControllerDriver.this) {
                     ended = true;
                     queue.clear();
@@ -172,7 +175,7 @@ final class ControllerDriver<K> {
                         new WatchEvent(WatchEvent.Type.ADDED, revision, object, Optional.empty()),
                         this::enqueue);
             }
-            return ports.store().watch(reconciler.types(), Namespace.NONE, revision, this);
+            return reconciler.watch(revision, this);
         }
 
         private void dispatch() throws InterruptedException {

@@ -1,5 +1,7 @@
 package dev.portolan.controller;
 
+import com.google.common.collect.Lists;
+
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.SkippedObjectReporter;
@@ -8,11 +10,11 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
-import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.model.resource.WatchListener;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
 
@@ -28,6 +30,9 @@ import java.util.function.Consumer;
  */
 final class GuardedReconciler<K> {
     private static final Logger LOG = LoggerFactory.getLogger(GuardedReconciler.class);
+
+    /** Writes that share one log entry, and so one fsync and one round of replication. */
+    private static final int BATCH_SIZE = 32;
 
     private final Controller<K> controller;
     private final Reconciler<K> reconciler;
@@ -56,13 +61,23 @@ final class GuardedReconciler<K> {
                                         cause));
     }
 
-    List<ResourceType> types() {
-        return reconciler.types();
+    List<ResourceStore.Subscription> subscribe(Consumer<K> enqueue) {
+        return reconciler.subscribe(enqueue);
+    }
+
+    /** Sends the changes of the watched objects after a revision to a listener. */
+    ResourceStore.Subscription watch(Revision revision, WatchListener listener) {
+        if (reconciler.watchesAllTypes()) {
+            return store.watch(List.of(), Namespace.NONE, revision, listener);
+        }
+        return reconciler.types().isEmpty()
+                ? () -> {}
+                : store.watch(reconciler.types(), Namespace.NONE, revision, listener);
     }
 
     /** Lists the watched objects as of a revision. */
     List<StoredObject> listAt(Revision revision) {
-        return (types().isEmpty() ? store.types() : types())
+        return (reconciler.watchesAllTypes() ? store.types() : reconciler.types())
                 .stream()
                         .flatMap(type ->
                                 store.listAt(type, Namespace.NONE, revision).items().stream())
@@ -82,8 +97,12 @@ final class GuardedReconciler<K> {
         try {
             ReconcileResult result = reconciler.reconcile(key);
             boolean allWritten = true;
-            for (Write write : result.writes()) {
-                allWritten &= !Thread.currentThread().isInterrupted() && tryWrite(write);
+            for (List<Write> batch : Lists.partition(result.writes(), BATCH_SIZE)) {
+                if (!tryWriteTogether(batch)) {
+                    for (Write write : batch) {
+                        allWritten &= !Thread.currentThread().isInterrupted() && tryWrite(write);
+                    }
+                }
             }
             return allWritten ? result : result.retried();
         } catch (InterruptedException e) {
@@ -92,6 +111,23 @@ final class GuardedReconciler<K> {
             report(controller.subject().apply(key), e);
         }
         return ReconcileResult.RETRY;
+    }
+
+    /** Returns false if nothing was written, and the writes must be tried one by one. */
+    private boolean tryWriteTogether(List<Write> batch) {
+        if (batch.size() == 1
+                || Thread.currentThread().isInterrupted()
+                || batch.stream().map(Write::key).distinct().count() < batch.size()) {
+            return false;
+        }
+        try {
+            return store.write(batch) instanceof WriteOutcome.Written;
+        } catch (StoreException e) {
+            if (e.isRefusal()) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     private boolean tryWrite(Write write) {
@@ -109,7 +145,8 @@ final class GuardedReconciler<K> {
             return;
         }
         onError.run();
-        if (cause instanceof StoreException || cause instanceof MemberException) {
+        if ((cause instanceof StoreException failure && !failure.isRefusal())
+                || cause instanceof MemberException) {
             LOG.info(
                     "event=reconcile-failed controller={} object=\"{}\" reason=\"{}\"",
                     controller.name(),

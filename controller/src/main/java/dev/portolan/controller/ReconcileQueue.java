@@ -1,5 +1,8 @@
 package dev.portolan.controller;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+
 import dev.portolan.model.resource.Namespace;
 
 import java.time.Duration;
@@ -35,8 +38,8 @@ final class ReconcileQueue<K> {
 
     private final Controller<K> controller;
 
-    /** The namespace that was served longest ago comes first. No set is empty. */
-    private final Map<Namespace, SequencedSet<K>> ready = new LinkedHashMap<>();
+    /** The partitions that have ready or working keys. */
+    private final Map<Object, Partition> partitions = new LinkedHashMap<>();
 
     private final Map<K, Timer<K>> timers = new HashMap<>();
     private final NavigableSet<Timer<K>> timersByDueTime =
@@ -47,7 +50,6 @@ final class ReconcileQueue<K> {
     /** The keys that hold a worker, with their deadlines, earliest first. */
     private final SequencedMap<K, Long> working = new LinkedHashMap<>();
 
-    private final Map<Namespace, Integer> workersByNamespace = new HashMap<>();
     private final Set<K> overdue = new HashSet<>();
     private final Set<K> changedInFlight = new HashSet<>();
     private final Map<K, Duration> backoffs = new HashMap<>();
@@ -72,30 +74,20 @@ final class ReconcileQueue<K> {
         while (!timersByDueTime.isEmpty() && timersByDueTime.first().dueNanos() <= nowNanos) {
             K key = timersByDueTime.removeFirst().key();
             timers.remove(key);
-            ready.computeIfAbsent(namespaceOf(key), _ -> new LinkedHashSet<>()).add(key);
+            partitions
+                    .computeIfAbsent(controller.partition().apply(key), _ -> new Partition())
+                    .add(key);
             depth++;
         }
-        if (working.size() >= controller.concurrency().total) {
-            return Optional.empty();
+        for (Partition partition : partitions.values()) {
+            Optional<K> next = partition.start();
+            if (next.isPresent()) {
+                depth--;
+                working.put(next.get(), nowNanos + TIMEOUT.toNanos());
+                return next;
+            }
         }
-        return ready.keySet().stream()
-                .filter(namespace ->
-                        workersByNamespace.getOrDefault(namespace, 0)
-                                < controller.concurrency().perNamespace)
-                .findFirst()
-                .map(namespace -> start(namespace, nowNanos));
-    }
-
-    private K start(Namespace namespace, long nowNanos) {
-        SequencedSet<K> keys = Objects.requireNonNull(ready.remove(namespace));
-        K key = keys.removeFirst();
-        if (!keys.isEmpty()) {
-            ready.put(namespace, keys);
-        }
-        depth--;
-        working.put(key, nowNanos + TIMEOUT.toNanos());
-        workersByNamespace.merge(namespace, 1, Integer::sum);
-        return key;
+        return Optional.empty();
     }
 
     /** Ends a key's reconciliation, and schedules the next. */
@@ -141,7 +133,8 @@ final class ReconcileQueue<K> {
      * Forgets all keys but those in flight, which thus never overlap with those of the next term.
      */
     void clear() {
-        ready.clear();
+        partitions.values().forEach(partition -> partition.ready.clear());
+        partitions.values().removeIf(Partition::isIdle);
         depth = 0;
         timers.clear();
         timersByDueTime.clear();
@@ -182,18 +175,63 @@ final class ReconcileQueue<K> {
     }
 
     private boolean isReady(K key) {
-        SequencedSet<K> keys = ready.get(namespaceOf(key));
-        return keys != null && keys.contains(key);
+        Partition partition = partitions.get(controller.partition().apply(key));
+        return partition != null && partition.isReady(key);
     }
 
     private void releaseWorker(K key) {
         if (working.remove(key) != null) {
-            workersByNamespace.computeIfPresent(
-                    namespaceOf(key), (_, count) -> count == 1 ? null : count - 1);
+            partitions.computeIfPresent(
+                    controller.partition().apply(key),
+                    (_, partition) -> {
+                        partition.workers.remove(namespaceOf(key));
+                        return partition.isIdle() ? null : partition;
+                    });
         }
     }
 
     private Namespace namespaceOf(K key) {
         return controller.subject().apply(key).namespace();
+    }
+
+    private final class Partition {
+        /** The namespace that was served longest ago comes first. No set is empty. */
+        final Map<Namespace, SequencedSet<K>> ready = new LinkedHashMap<>();
+
+        final Multiset<Namespace> workers = HashMultiset.create();
+
+        void add(K key) {
+            ready.computeIfAbsent(namespaceOf(key), _ -> new LinkedHashSet<>()).add(key);
+        }
+
+        boolean isReady(K key) {
+            SequencedSet<K> keys = ready.get(namespaceOf(key));
+            return keys != null && keys.contains(key);
+        }
+
+        boolean isIdle() {
+            return ready.isEmpty() && workers.isEmpty();
+        }
+
+        Optional<K> start() {
+            if (workers.size() >= controller.concurrency().total()) {
+                return Optional.empty();
+            }
+            return ready.keySet().stream()
+                    .filter(namespace ->
+                            workers.count(namespace) < controller.concurrency().perNamespace())
+                    .findFirst()
+                    .map(this::take);
+        }
+
+        private K take(Namespace namespace) {
+            SequencedSet<K> keys = Objects.requireNonNull(ready.remove(namespace));
+            K key = keys.removeFirst();
+            if (!keys.isEmpty()) {
+                ready.put(namespace, keys);
+            }
+            workers.add(namespace);
+            return key;
+        }
     }
 }

@@ -9,8 +9,8 @@ import java.util.Optional;
 /**
  * The effects of one reconciliation, and its wish to run again. It replaces the key's earlier wish.
  *
- * @param writes made one by one, in order; if one conflicts or fails, the others are still made,
- *     and the key is retried
+ * @param writes made in order, and together if all succeed; if one conflicts or fails, the others
+ *     are still made, and the key is retried
  * @param delay the longest time until the next reconciliation; empty to wait for a change
  * @param retry true to run again after a backoff, which doubles with each retry in a row
  */

@@ -1,5 +1,6 @@
 package dev.portolan.controller;
 
+import dev.portolan.model.resource.ResourceStore.Subscription;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.WatchEvent;
 
@@ -13,8 +14,15 @@ import java.util.function.Consumer;
  * @param <K> the unit of work, usually the {@code ResourceKey} of an object
  */
 public interface Reconciler<K> {
-    /** Returns the types to watch; empty for all. */
-    List<ResourceType> types();
+    /** Returns the types to watch in the store. */
+    default List<ResourceType> types() {
+        return List.of();
+    }
+
+    /** Returns true to watch the whole store, whatever {@link #types} returns. */
+    default boolean watchesAllTypes() {
+        return false;
+    }
 
     /**
      * Receives every existing object as added, and then every change. Calls are sequential, run
@@ -22,7 +30,18 @@ public interface Reconciler<K> {
      *
      * @param enqueue requests a call of {@link #reconcile}; requests for one key coalesce
      */
-    void observe(WatchEvent event, Consumer<K> enqueue);
+    default void observe(WatchEvent event, Consumer<K> enqueue) {}
+
+    /**
+     * Subscribes to sources other than the store, such as the caches of members. It is called once,
+     * before the first {@link #reconcile}, and the subscriptions are closed when this instance
+     * ends.
+     *
+     * @param enqueue as in {@link #observe}; any thread may call it
+     */
+    default List<Subscription> subscribe(Consumer<K> enqueue) {
+        return List.of();
+    }
 
     /**
      * Compares the wanted and the actual state of a key. Must be idempotent. Calls for one key

@@ -82,6 +82,7 @@ public final class VirtualTimeDriver {
         Session(Controller<K> controller, Term term, EventSink events) {
             reconciler = new GuardedReconciler<>(controller, term, store, events, () -> {});
             queue = new ReconcileQueue<>(controller);
+            var _ = reconciler.subscribe(key -> queue.add(key, nowNanos));
         }
 
         boolean step() {

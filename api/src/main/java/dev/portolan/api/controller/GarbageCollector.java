@@ -83,8 +83,8 @@ final class GarbageCollector implements Reconciler<ResourceKey>, OwnerGraph {
     }
 
     @Override
-    public List<ResourceType> types() {
-        return List.of();
+    public boolean watchesAllTypes() {
+        return true;
     }
 
     @Override

@@ -50,8 +50,8 @@ final class KubeFedController implements Reconciler<ResourceKey> {
     }
 
     @Override
-    public List<ResourceType> types() {
-        return List.of();
+    public boolean watchesAllTypes() {
+        return true;
     }
 
     @Override

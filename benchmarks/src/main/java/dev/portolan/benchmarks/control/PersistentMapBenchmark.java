@@ -1,6 +1,6 @@
 package dev.portolan.benchmarks.control;
 
-import dev.portolan.control.store.state.PersistentSortedMap;
+import dev.portolan.model.collection.PersistentSortedMap;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;

@@ -2,6 +2,7 @@ package dev.portolan.benchmarks.members;
 
 import dev.portolan.benchmarks.ScratchDirectory;
 import dev.portolan.control.store.InMemoryStore;
+import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.members.apply.MemberWriteObserver;
@@ -78,9 +79,11 @@ final class SingleMemberFixture implements AutoCloseable {
         fleet.network().setRoundTrip(SimulatedNetwork.CONTROL, NAME, ROUND_TRIP_MILLIS);
         runtime =
                 MembersRuntime.start(
+                        new ControllerRuntime.Ports(
+                                controlStore,
+                                Leadership.always(new Term(1)),
+                                discardingEventSink()),
                         controlStore,
-                        Leadership.always(new Term(1)),
-                        discardingEventSink(),
                         MemberWriteObserver.NONE,
                         MembersOptions.DEFAULTS,
                         new FederationUid("bench"),

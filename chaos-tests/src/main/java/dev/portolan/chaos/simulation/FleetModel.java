@@ -3,8 +3,9 @@ package dev.portolan.chaos.simulation;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.members.apply.DesiredObject;
-import dev.portolan.members.apply.DesiredState;
+import dev.portolan.members.apply.DesiredObjectBuilder;
 import dev.portolan.members.apply.MemberReplicaCounts;
+import dev.portolan.members.apply.PlacedWorkload;
 import dev.portolan.members.apply.WorkloadMoveRule;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencySample;
@@ -100,10 +101,14 @@ final class FleetModel {
         Instant now = clock.now();
         List<Placement> placements = placements();
         Map<ResourceKey, DesiredObject> intents =
-                DesiredState.of(placements, List.of(), store.state()::get).byKey();
+                new DesiredObjectBuilder(store.state()::get)
+                        .buildAll(
+                                placements.stream()
+                                        .map(placement -> PlacedWorkload.of(placement, List.of()))
+                                        .toList());
         Map<ResourceKey, Placement> byTemplate = new TreeMap<>();
         placements.forEach(placement ->
-                byTemplate.put(DesiredState.workloadKey(placement, List.of()), placement));
+                byTemplate.put(PlacedWorkload.of(placement, List.of()).workload(), placement));
         Map<ResourceKey, Map<ClusterName, MemberReplicaCounts>> copies = new HashMap<>();
         for (MemberModel member : reachableMembers()) {
             Set<ResourceKey> keys = new TreeSet<>(member.templates());
@@ -246,7 +251,7 @@ final class FleetModel {
     }
 
     private List<Placement.ClusterStatus> clusterStatuses(Placement placement, Instant now) {
-        ResourceKey template = DesiredState.workloadKey(placement, List.of());
+        ResourceKey template = PlacedWorkload.of(placement, List.of()).workload();
         Set<ClusterName> names = new TreeSet<>();
         placement.spec().clusters().stream().map(ClusterReplicas::cluster).forEach(names::add);
         members.values().stream()

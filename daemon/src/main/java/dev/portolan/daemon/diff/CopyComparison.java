@@ -8,7 +8,8 @@ import dev.portolan.members.apply.DesiredObject;
 import dev.portolan.members.apply.KeepMark;
 import dev.portolan.members.apply.ManifestCache;
 import dev.portolan.members.apply.OverrideFailure;
-import dev.portolan.members.report.FederationSnapshot;
+import dev.portolan.members.apply.PlacedWorkload;
+import dev.portolan.members.desired.FederationSnapshot;
 import dev.portolan.members.staging.VersionContent;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.Placement;
@@ -66,13 +67,13 @@ final class CopyComparison {
                             .forEach(member ->
                                     hosts.computeIfAbsent(key.namespace(), _ -> new HashMap<>())
                                             .put(member, 0)));
-            snapshot.intents()
-                    .namespaces()
-                    .forEach((namespace, template) ->
-                            objects.putIfAbsent(
-                                    template.key(),
-                                    new DesiredObject(
-                                            template, 0, hosts.getOrDefault(namespace, Map.of()))));
+            hosts.forEach((namespace, shares) ->
+                    snapshot.objects()
+                            .find(ResourceKey.of(ResourceType.NAMESPACES, namespace.name()))
+                            .ifPresent(template ->
+                                    objects.putIfAbsent(
+                                            template.key(),
+                                            new DesiredObject(template, 0, shares))));
             return new Side(snapshot, objects);
         }
 
@@ -293,9 +294,9 @@ final class CopyComparison {
     }
 
     private void noteRollout(ResourceKey key) {
-        for (FederationSnapshot.StoredPlacement placed : after.snapshot().placements().values()) {
+        for (PlacedWorkload placed : after.snapshot().usersOf(key)) {
             Placement placement = placed.placement();
-            if (before.snapshot().placements().containsKey(placed.object().key())
+            if (before.snapshot().placements().containsKey(placement.key())
                     && (placed.workload().equals(key)
                             || (placement.namespace().equals(key.namespace())
                                     && placement.configuration().contains(key)))

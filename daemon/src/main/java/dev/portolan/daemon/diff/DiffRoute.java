@@ -15,8 +15,7 @@ import dev.portolan.api.kube.verb.RequestBodyParser;
 import dev.portolan.api.kube.verb.VerbDispatcher;
 import dev.portolan.api.kubefed.KubeFedTranslator;
 import dev.portolan.api.schema.KindLookup;
-import dev.portolan.members.apply.PropagationControlsReader;
-import dev.portolan.members.report.FederationSnapshot;
+import dev.portolan.members.desired.FederationSnapshot;
 import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.placement.StoreState;
 import dev.portolan.model.placement.WhatIf;
@@ -112,8 +111,8 @@ public record DiffRoute(
         RbacAuthorizer rbac = RbacAuthorizer.backedBy(store);
         var after = new ScratchStore(run.after(), decrypt);
         return new CopyComparison(
-                        snapshot(new ScratchStore(run.before(), decrypt)),
-                        snapshot(after),
+                        FederationSnapshot.read(new ScratchStore(run.before(), decrypt)),
+                        FederationSnapshot.read(after),
                         after,
                         key ->
                                 rbac.allows(
@@ -122,9 +121,5 @@ public record DiffRoute(
                                                         "get", key.type(), key.namespace())
                                                 .withName(key.name())))
                 .compare(run.outcome().changes());
-    }
-
-    private static FederationSnapshot snapshot(ResourceStore store) {
-        return FederationSnapshot.read(store, new PropagationControlsReader(store));
     }
 }

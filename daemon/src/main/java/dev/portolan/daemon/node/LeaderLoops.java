@@ -197,15 +197,14 @@ final class LeaderLoops implements AutoCloseable {
                     lifecycle.add(
                             "members",
                             MembersRuntime.start(
-                                    control.store(),
-                                    control.leadership(),
-                                    telemetry.events(),
+                                    telemetry.controllerPorts(),
+                                    limitedStore,
                                     telemetry.memberWrites(),
                                     environment.timing().members().withInventory(inventory),
                                     federation,
                                     environment.clock()));
             members.tunnels().enableRelay(control.store(), control.leadership(), relayIdentity);
-            members.startRollouts(limitedStore);
+
             runningMembers = Optional.of(members);
             lifecycle.add(
                     "controllers",

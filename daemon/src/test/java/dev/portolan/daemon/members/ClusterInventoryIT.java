@@ -56,9 +56,8 @@ class ClusterInventoryIT {
             (object, _, reason, _) -> events.add(object.key().name() + " " + reason);
     private final MembersRuntime runtime =
             MembersRuntime.start(
+                    new ControllerRuntime.Ports(federation, leadership, sink),
                     federation,
-                    leadership,
-                    sink,
                     MemberWriteObserver.NONE,
                     MembersOptions.DEMO,
                     new FederationUid("the-federation"),

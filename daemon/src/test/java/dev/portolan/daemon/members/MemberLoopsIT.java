@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.control.store.InMemoryStore;
+import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.members.apply.MemberWriteObserver;
@@ -69,9 +70,12 @@ class MemberLoopsIT {
                         """));
         runtime =
                 MembersRuntime.start(
+                        new ControllerRuntime.Ports(
+                                federation,
+                                Leadership.always(new Term(3)),
+                                (object, severity, reason, message) ->
+                                        events.add(reason + ": " + message)),
                         federation,
-                        Leadership.always(new Term(3)),
-                        (object, severity, reason, message) -> events.add(reason + ": " + message),
                         MemberWriteObserver.NONE,
                         MembersOptions.DEMO,
                         new FederationUid("the-federation"),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.control.store.InMemoryStore;
+import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.members.apply.MemberWriteObserver;
@@ -47,9 +48,11 @@ class MemberServiceExportIT {
     void exportService() {
         runtime =
                 MembersRuntime.start(
+                        new ControllerRuntime.Ports(
+                                federation,
+                                Leadership.always(new Term(3)),
+                                (object, severity, reason, message) -> {}),
                         federation,
-                        Leadership.always(new Term(3)),
-                        (object, severity, reason, message) -> {},
                         MemberWriteObserver.NONE,
                         MembersOptions.DEMO,
                         new FederationUid("the-federation"),

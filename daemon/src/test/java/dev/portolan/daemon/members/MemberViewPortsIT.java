@@ -8,6 +8,7 @@ import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.protocol.FailureStatus;
 import dev.portolan.api.kube.protocol.NonResourceRoute;
 import dev.portolan.control.store.InMemoryStore;
+import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.daemon.client.KubectlApply;
 import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.members.FederationUid;
@@ -130,9 +131,9 @@ class MemberViewPortsIT {
                 lifecycle.add(
                         "runtime",
                         MembersRuntime.start(
+                                new ControllerRuntime.Ports(
+                                        federation, follower, (_, _, _, _) -> {}),
                                 federation,
-                                follower,
-                                (_, _, _, _) -> {},
                                 MemberWriteObserver.NONE,
                                 MembersOptions.DEFAULTS,
                                 new FederationUid("ours"),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.control.store.InMemoryStore;
+import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.members.apply.MemberWriteObserver;
@@ -124,9 +125,11 @@ class OwnershipIT {
 
     private MembersRuntime startLeader() {
         return MembersRuntime.start(
+                new ControllerRuntime.Ports(
+                        federation,
+                        Leadership.always(new Term(3)),
+                        (_, _, _, message) -> events.add(message)),
                 federation,
-                Leadership.always(new Term(3)),
-                (_, _, _, message) -> events.add(message),
                 MemberWriteObserver.NONE,
                 MembersOptions.DEMO,
                 new FederationUid("f"),

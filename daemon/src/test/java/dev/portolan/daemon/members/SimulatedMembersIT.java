@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.control.store.InMemoryStore;
+import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.daemon.demo.MemberAgentProgram;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
@@ -86,10 +87,17 @@ class SimulatedMembersIT {
         }
         runtime =
                 MembersRuntime.start(
+                        new ControllerRuntime.Ports(
+                                federation,
+                                Leadership.always(new Term(1)),
+                                (object, severity, reason, message) ->
+                                        events.add(
+                                                object.key().name()
+                                                        + " "
+                                                        + reason
+                                                        + ": "
+                                                        + message)),
                         federation,
-                        Leadership.always(new Term(1)),
-                        (object, severity, reason, message) ->
-                                events.add(object.key().name() + " " + reason + ": " + message),
                         MemberWriteObserver.NONE,
                         MembersOptions.DEMO,
                         new FederationUid("the-federation"),

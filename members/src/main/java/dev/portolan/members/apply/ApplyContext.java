@@ -3,11 +3,12 @@ package dev.portolan.members.apply;
 import dev.portolan.model.cluster.AdoptionScope;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.ResourceKey;
 
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The inputs from which {@link ApplyPlanner} plans the writes to one member cluster. Immutable.
@@ -29,21 +30,25 @@ public record ApplyContext(
         AdoptionScope adoption,
         PropagationControls controls) {
     public ApplyContext {
-        derivedObjects = ImmutableCopy.of(derivedObjects);
-        liveObjects = ImmutableCopy.of(liveObjects);
-        replicaCounts = ImmutableCopy.of(replicaCounts);
+        derivedObjects = PersistentMap.copyOf(derivedObjects);
+        liveObjects = PersistentMap.copyOf(liveObjects);
+        replicaCounts = PersistentMap.copyOf(replicaCounts);
     }
 
     public ClusterName member() {
         return cluster.name();
     }
 
-    ApplyContext withLiveObjects(Map<ResourceKey, Document> newLiveObjects) {
+    boolean isPlacedHere(ResourceKey key) {
+        return desiredState.membersOf(key).contains(member());
+    }
+
+    ApplyContext withLiveObject(ResourceKey key, Optional<Document> live) {
         return new ApplyContext(
                 cluster,
                 desiredState,
                 derivedObjects,
-                newLiveObjects,
+                PersistentMap.copyOf(liveObjects).updated(key, live),
                 replicaCounts,
                 facts,
                 adoption,

@@ -18,7 +18,7 @@ import java.util.Set;
  *
  * @param adoption the objects that the MemberCluster allows adopting
  */
-record ApplyGuard(ApplyPlan.Apply apply, AdoptionScope adoption)
+record ApplyGuard(CopyPlan.Apply apply, AdoptionScope adoption)
         implements MemberConnection.WriteGuard {
     private static final String ADOPTION_HINT =
             WorkloadAdoption.ANNOTATION + "=true to take it over";

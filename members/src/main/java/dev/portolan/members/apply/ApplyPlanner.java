@@ -3,31 +3,23 @@ package dev.portolan.members.apply;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.policy.OverrideResult;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.JobOutcome;
 
-import org.jspecify.annotations.Nullable;
-
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 
 /**
- * Compares the desired state with a member cluster's objects, and plans the applies and deletes.
- * Deterministic; not thread-safe.
+ * Compares the desired state of one object with its copy in a member cluster, and plans an apply or
+ * a delete. Deterministic; an instance makes one plan.
  *
  * <p>A <i>template</i> is an object in the control cluster, a <i>copy</i> is its counterpart in the
  * member, and a <i>share</i> is the number of replicas assigned to the member. <i>Derived</i>
@@ -35,302 +27,247 @@ import java.util.function.Consumer;
  * down only as replicas become ready elsewhere.
  */
 final class ApplyPlanner {
-    private final FederationUid federation;
-    private final ManifestCache manifests;
-
-    ApplyPlanner(FederationUid federation) {
-        this.federation = federation;
-        this.manifests = new ManifestCache(federation);
-    }
-
     /**
-     * Plans one pass.
+     * The inputs of one plan.
      *
-     * @param driftBaselines for each object, the field paths that the member's API server changed
-     *     when it was applied; they do not count as drift
+     * @param driftBaseline the field paths that the member's API server changed when the object was
+     *     applied; they do not count as drift
+     * @param namespaceHolds the holds of all copies in the object's namespace
      */
-    ApplyPlan plan(ApplyContext context, Map<ResourceKey, Set<String>> driftBaselines) {
-        manifests.startPass();
-        List<ApplyPlan.Apply> applies = new ArrayList<>();
-        Input input = new Input(context, driftBaselines, new HashMap<>(), applies::add);
-        Set<Namespace> usedNamespaces = new HashSet<>();
-        Set<ResourceType> usedTypes = new HashSet<>();
-        List<ResourceKey> deletes = new ArrayList<>();
-        Map<ResourceKey, String> waiting = new HashMap<>();
-        Set<Namespace> drainingNamespaces = new HashSet<>();
-        new TreeMap<>(input.context().desiredState().byKey())
-                .forEach(
-                        isolatingFailures(
-                                context,
-                                waiting,
-                                (key, desired) -> {
-                                    int replicas =
-                                            desired.isWorkload()
-                                                    ? WorkloadMoveRule.replicasToRun(
-                                                            desired,
-                                                            input.context().member(),
-                                                            input.context()
-                                                                    .replicaCounts()
-                                                                    .getOrDefault(key, Map.of()))
-                                                    : 0;
-                                    boolean placedHere =
-                                            desired.shares().containsKey(input.context().member());
-                                    Document live = input.context().liveObjects().get(key);
-                                    if (live != null
-                                            && JobRunOnceRule.isObsolete(key, live, context)) {
-                                        deletes.add(key);
-                                        waiting.put(
-                                                key,
-                                                "replaces an earlier "
-                                                        + desired.template().content().kind()
-                                                        + " of the same name");
-                                    } else if (placedHere) {
-                                        usedNamespaces.add(key.namespace());
-                                        usedTypes.add(key.type());
-                                        planApplyOrWait(
-                                                input, desired, replicas, live, applies, waiting);
-                                    } else if (live != null
-                                            && replicas > 0
-                                            && !JobOutcome.appliesTo(key.type())) {
-                                        drainingNamespaces.add(key.namespace());
-                                        waiting.put(
-                                                key,
-                                                "will be removed when its replicas in other members"
-                                                        + " are ready");
-                                        planApplyIfChanged(input, desired, replicas, live)
-                                                .ifPresent(applies::add);
-                                    }
-                                }));
-        usedNamespaces.forEach(
-                namespace -> planNamespace(input, namespace).ifPresent(applies::add));
-        usedTypes.stream()
-                .flatMap(type -> CustomKindRule.definitionToApply(type, context).stream())
-                .forEach(definition ->
-                        planApplyIfChanged(
-                                        input,
-                                        definition,
-                                        0,
-                                        context.liveObjects().get(definition.key()))
-                                .ifPresent(applies::add));
-        input.context()
-                .derivedObjects()
-                .forEach((key, body) ->
-                        planApplyIfChanged(input, key, body, input.context().liveObjects().get(key))
-                                .ifPresent(applies::add));
-        Set<Namespace> failingNamespaces = OverrideFailure.namespacesOf(waiting);
-        for (ResourceKey key : input.context().liveObjects().keySet()) {
-            DesiredObject desired = input.context().desiredState().byKey().get(key);
-            boolean placedHere =
-                    desired != null && desired.shares().containsKey(input.context().member());
-            if (placedHere
-                    || waiting.containsKey(key)
-                    || input.context().derivedObjects().containsKey(key)) {
-                continue;
-            }
-            if (context.desiredState().holds().unreadable().contains(key.namespace())) {
-                waiting.put(key, NamespaceHolds.UNREADABLE_MESSAGE);
-                continue;
-            }
-            Document copy = context.liveObjects().get(key);
-            if (copy != null && ClaimRetention.forbidsDelete(key, copy, context)) {
-                // Kubernetes would delete the StatefulSet's claims with it, so only stop its pods.
-                waiting.put(key, ClaimRetention.REASON);
-                planScaleToZero(key, copy).ifPresent(applies::add);
-                continue;
-            }
-            reasonToKeepOrphan(input, key, drainingNamespaces)
-                    .or(() -> OverrideFailure.reasonToKeep(key, failingNamespaces, context))
-                    .ifPresentOrElse(reason -> waiting.put(key, reason), () -> deletes.add(key));
+    record Input(
+            ResourceKey key,
+            ApplyContext context,
+            Optional<Set<String>> driftBaseline,
+            Set<DependencyHold> namespaceHolds) {
+        Optional<Document> live() {
+            return Optional.ofNullable(context.liveObjects().get(key));
         }
-        applies.sort(
-                Comparator.comparing((ApplyPlan.Apply apply) -> ApplyTier.of(apply.key().type()))
-                        .thenComparing(ApplyPlan.Apply::key));
-        deletes.sort(
-                Comparator.comparing((ResourceKey key) -> ApplyTier.of(key.type()))
-                        .thenComparing(Comparator.naturalOrder())
-                        .reversed());
-        return new ApplyPlan(applies, deletes, waiting, input.newDriftBaselines());
+    }
+
+    private final FederationUid federation;
+    private final OverrideBudget budget;
+    private final Input input;
+    private final ResourceKey key;
+    private final ApplyContext context;
+    private final Optional<Document> live;
+
+    private Optional<CopyPlan.Apply> apply = Optional.empty();
+    private boolean deletes;
+    private Optional<String> waiting = Optional.empty();
+    private Optional<Set<String>> newDriftBaseline = Optional.empty();
+    private final Set<DependencyHold> holds = EnumSet.noneOf(DependencyHold.class);
+
+    ApplyPlanner(FederationUid federation, OverrideBudget budget, Input input) {
+        this.federation = federation;
+        this.budget = budget;
+        this.input = input;
+        key = input.key();
+        context = input.context();
+        live = input.live();
+    }
+
+    CopyPlan plan() {
+        boolean isPlacedHere = context.isPlacedHere(key);
+        if (!isPlacedHere) {
+            budget.release(key);
+        }
+        context.desiredState()
+                .byKey()
+                .find(key)
+                .filter(_ -> isPlacedHere || live.isPresent())
+                .ifPresent(this::planIsolated);
+        if (!isPlacedHere && context.desiredState().isPrerequisite(key, context.member())) {
+            context.desiredState()
+                    .templates()
+                    .apply(key)
+                    .filter(this::isNeededAsPrerequisite)
+                    .ifPresent(template ->
+                            applyIfChanged(new DesiredObject(template, 0, Map.of()), 0));
+        }
+        Document derived = context.derivedObjects().get(key);
+        if (derived != null) {
+            applyIfChanged(derived);
+        } else if (!isPlacedHere && waiting.isEmpty()) {
+            live.ifPresent(this::planOrphan);
+        }
+        return new CopyPlan(apply, deletes, waiting, newDriftBaseline, Optional.empty(), holds);
     }
 
     /**
-     * Wraps the planning of one object. If planning fails, or the object's namespace exceeds its
-     * share of the leader's memory, the object is marked as waiting. Its copy stays, and its
-     * Placement shows the reason.
+     * If planning fails, or the object's namespace exceeds its share of the leader's memory, the
+     * object waits. Its copy stays, and its Placement shows the reason.
      */
-    private static BiConsumer<ResourceKey, DesiredObject> isolatingFailures(
-            ApplyContext context,
-            Map<ResourceKey, String> waiting,
-            BiConsumer<ResourceKey, DesiredObject> planning) {
-        return (key, desired) -> {
-            if (context.desiredState().holds().oversized().contains(key.namespace())) {
-                waiting.put(key, NamespaceHolds.OVERSIZED_MESSAGE);
-                return;
-            }
-            try {
-                planning.accept(key, desired.in(context.member()));
-            } catch (OverrideFailure e) {
-                waiting.put(key, String.valueOf(e.getMessage()));
-            } catch (RuntimeException e) {
-                waiting.put(key, "is set aside: " + e);
-            }
-        };
+    private void planIsolated(DesiredObject desired) {
+        if (context.desiredState().holds().oversized().contains(key.namespace())) {
+            waitFor(NamespaceHolds.OVERSIZED_MESSAGE);
+            return;
+        }
+        try {
+            planDesired(desired.in(context.member()));
+        } catch (OverrideFailure e) {
+            holds.add(DependencyHold.OVERRIDE_FAILS);
+            waitFor(String.valueOf(e.getMessage()));
+        } catch (RuntimeException e) {
+            waitFor("is set aside: " + e);
+        }
     }
 
-    private record Input(
-            ApplyContext context,
-            Map<ResourceKey, Set<String>> driftBaselines,
-            Map<ResourceKey, Set<String>> newDriftBaselines,
-            Consumer<ApplyPlan.Apply> despiteFailure) {}
-
-    /**
-     * Plans the Namespace of propagated objects, if it has labels or annotations to add or remove.
-     */
-    private Optional<ApplyPlan.Apply> planNamespace(Input input, Namespace namespace) {
-        ApplyContext context = input.context();
-        StoredObject template = context.desiredState().namespaces().get(namespace);
-        if (template == null) {
-            return Optional.empty();
+    private void planDesired(DesiredObject desired) {
+        int replicas =
+                desired.isWorkload()
+                        ? WorkloadMoveRule.replicasToRun(desired, context.member(), replicaCounts())
+                        : 0;
+        if (live.filter(copy -> JobRunOnceRule.isObsolete(key, copy, context)).isPresent()) {
+            deletes = true;
+            waitFor(
+                    "replaces an earlier "
+                            + desired.template().content().kind()
+                            + " of the same name");
+        } else if (context.isPlacedHere(key)) {
+            reasonNotToApply(desired)
+                    .ifPresentOrElse(this::waitFor, () -> applyIfChanged(desired, replicas));
+        } else if (replicas > 0 && !JobOutcome.appliesTo(key.type())) {
+            holds.add(DependencyHold.DRAINING);
+            waitFor("will be removed when its replicas in other members are ready");
+            applyIfChanged(desired, replicas);
         }
-        DesiredObject placed = context.desiredState().byKey().get(template.key());
-        Document live = context.liveObjects().get(template.key());
-        if ((placed != null && placed.shares().containsKey(context.member()))
-                || (live == null && TemplateSanitizer.isBareNamespace(template.content()))) {
-            return Optional.empty();
-        }
-        return planApplyIfChanged(input, new DesiredObject(template, 0, Map.of()), 0, live);
     }
 
-    private Optional<ApplyPlan.Apply> planScaleToZero(ResourceKey key, Document copy) {
-        if (ClaimRetention.isStopped(copy)) {
-            return Optional.empty();
-        }
-        Document body = ClaimRetention.stoppedManifest(copy, federation);
-        return Optional.of(
-                new ApplyPlan.Apply(key, body, ClaimRetention.REASON, Optional.of(copy), false));
+    private Map<ClusterName, MemberReplicaCounts> replicaCounts() {
+        return context.replicaCounts().getOrDefault(key, Map.of());
     }
 
-    private void planApplyOrWait(
-            Input input,
-            DesiredObject desired,
-            int replicas,
-            @Nullable Document live,
-            List<ApplyPlan.Apply> applies,
-            Map<ResourceKey, String> waiting) {
-        ResourceKey key = desired.key();
-        MemberFacts facts = input.context().facts();
+    private Optional<String> reasonNotToApply(DesiredObject desired) {
+        MemberFacts facts = context.facts();
         if (!facts.syncedTypes().contains(key.type())
                 && !facts.unwatchableTypes().containsKey(key.type())) {
-            waiting.put(key, "waits for the initial list of " + key.type() + " from the member");
-            return;
+            return Optional.of("waits for the initial list of " + key.type() + " from the member");
         }
-        if (live == null && JobOutcome.appliesTo(key.type())) {
-            JobRunOnceRule.reasonNotToStart(desired, input.context())
-                    .ifPresentOrElse(
-                            reason -> waiting.put(key, reason),
-                            () ->
-                                    planApplyIfChanged(input, desired, replicas, null)
-                                            .ifPresent(applies::add));
-            return;
+        if (live.isEmpty() && JobOutcome.appliesTo(key.type())) {
+            return JobRunOnceRule.reasonNotToStart(desired, context);
         }
-        Optional<ClusterName> previousWriter =
-                WorkloadMoveRule.blockingMember(
-                        desired,
-                        input.context().member(),
-                        input.context().replicaCounts().getOrDefault(key, Map.of()));
-        if (previousWriter.isPresent() && (live == null || ClaimRetention.isStopped(live))) {
-            waiting.put(
-                    key,
-                    "waits until the copy in "
-                            + previousWriter.get()
-                            + " has stopped, since it writes to volumes");
-            return;
-        }
-        Optional<Revision> newerRevision =
-                live == null
-                        ? Optional.empty()
-                        : ManagedMetadata.revision(live)
-                                .filter(liveRevision ->
-                                        liveRevision.isAfter(desired.template().revision()));
-        if (newerRevision.isPresent()) {
-            waiting.put(
-                    key,
-                    "the member has revision "
-                            + newerRevision.get()
-                            + ", which is newer than "
-                            + desired.template().revision());
-            return;
-        }
-        planApplyIfChanged(input, desired, replicas, live).ifPresent(applies::add);
+        Revision revision = desired.template().revision();
+        return WorkloadMoveRule.blockingMember(desired, context.member(), replicaCounts())
+                .filter(_ -> live.map(ClaimRetention::isStopped).orElse(true))
+                .map(writer ->
+                        "waits until the copy in "
+                                + writer
+                                + " has stopped, since it writes to volumes")
+                .or(() ->
+                        live.flatMap(ManagedMetadata::revision)
+                                .filter(theirs -> theirs.isAfter(revision))
+                                .map(theirs ->
+                                        "the member has revision "
+                                                + theirs
+                                                + ", which is newer than "
+                                                + revision));
     }
 
-    private Optional<ApplyPlan.Apply> planApplyIfChanged(
-            Input input, DesiredObject desired, int replicas, @Nullable Document live) {
-        ApplyContext context = input.context();
-        if (desired.pins().isHeld()) {
-            return Optional.empty();
+    /** A Namespace is written only if it has labels or annotations to add or remove. */
+    private boolean isNeededAsPrerequisite(StoredObject template) {
+        if (live.isPresent()) {
+            return true;
         }
-        if (desired.overrides().unknown() && live != null && ManagedMetadata.isOverridden(live)) {
-            // Writing the bare template would restart the pods just before the next decision.
-            return Optional.empty();
+        return key.type().equals(ResourceType.NAMESPACES)
+                ? !TemplateSanitizer.isBareNamespace(template.content())
+                : CustomKindRule.isUnserved(ResourceType.parse(key.name()), context);
+    }
+
+    private void applyIfChanged(DesiredObject desired, int replicas) {
+        // With unknown overrides, writing the bare template would restart the pods just before the
+        // next decision.
+        if (desired.pins().isHeld()
+                || (desired.overrides().unknown()
+                        && live.filter(ManagedMetadata::isOverridden).isPresent())) {
+            return;
         }
         // Render an autoscaled workload with its assigned replicas, so that autoscaling changes no
         // digest and causes no apply.
         int manifestReplicas =
-                context.facts().autoscalers().containsKey(desired.key())
+                context.facts().autoscalers().containsKey(key)
                         ? desired.shares().getOrDefault(context.member(), replicas)
                         : replicas;
         try {
-            Document body = manifests.render(desired, context.cluster(), manifestReplicas);
-            return planApplyIfChanged(input, desired.key(), body, live);
+            applyIfChanged(render(desired, manifestReplicas));
         } catch (OverrideFailure e) {
-            Optional.ofNullable(live)
-                    .flatMap(
-                            copy -> LastCopyRule.plan(desired, replicas, copy, context, federation))
-                    .ifPresent(input.despiteFailure());
+            apply =
+                    live.flatMap(copy ->
+                            LastCopyRule.plan(desired, replicas, copy, context, federation));
             throw e;
         }
     }
 
-    private static Optional<ApplyPlan.Apply> planApplyIfChanged(
-            Input input, ResourceKey key, Document body, @Nullable Document live) {
+    private Document render(DesiredObject desired, int replicas) {
+        var rendered =
+                new ManifestCache(federation)
+                        .renderAndMeasure(desired, context.cluster(), replicas);
+        if (!budget.tryUse(key, rendered.growthBytes())) {
+            throw new OverrideFailure(
+                    new OverrideResult.Failed(
+                            desired.overrides()
+                                    .variantFor(context.cluster())
+                                    .rules()
+                                    .getLast()
+                                    .name(),
+                            context.member(),
+                            "overrides add too much to the objects of this namespace; move large"
+                                    + " values into the templates"));
+        }
+        return rendered.body();
+    }
+
+    private void applyIfChanged(Document body) {
         boolean autoscaled =
-                input.context().facts().autoscalers().containsKey(key)
+                context.facts().autoscalers().containsKey(key)
                         && body.at("spec", "replicas").asInt() > 0;
         Optional<String> reason =
-                live == null
-                        ? Optional.of("new")
-                        : reasonToApply(input, key, body, live, autoscaled);
-        return reason.map(text ->
-                new ApplyPlan.Apply(key, body, text, Optional.ofNullable(live), autoscaled));
+                live.isEmpty() ? Optional.of("new") : reasonToApply(body, live.get(), autoscaled);
+        apply = reason.map(text -> new CopyPlan.Apply(key, body, text, live, autoscaled));
     }
 
     /**
      * Returns a reason if the manifest has changed or the live object has drifted from it. A new
      * leader has no drift baseline, so it ignores only the zero values that API servers drop.
      */
-    private static Optional<String> reasonToApply(
-            Input input, ResourceKey key, Document body, Document live, boolean autoscaled) {
-        if (!ManagedMetadata.contentDigest(live).equals(ManagedMetadata.contentDigest(body))) {
+    private Optional<String> reasonToApply(Document body, Document copy, boolean autoscaled) {
+        if (!ManagedMetadata.contentDigest(copy).equals(ManagedMetadata.contentDigest(body))) {
             return Optional.of("changed");
         }
-        Set<String> drift = DriftDetector.differingPaths(body, live);
-        Set<String> baseline = input.driftBaselines().get(key);
-        if (baseline == null && !drift.isEmpty()) {
-            baseline = DriftDetector.droppedZeroPaths(body, live);
-            input.newDriftBaselines().put(key, baseline);
+        Set<String> drift = DriftDetector.differingPaths(body, copy);
+        if (input.driftBaseline().isEmpty() && !drift.isEmpty()) {
+            newDriftBaseline = Optional.of(DriftDetector.droppedZeroPaths(body, copy));
         }
-        DriftDetector.removeExcused(drift, key, baseline == null ? Set.of() : baseline, autoscaled);
+        DriftDetector.removeExcused(
+                drift, key, newDriftBaseline.or(input::driftBaseline).orElse(Set.of()), autoscaled);
         return drift.isEmpty()
                 ? Optional.empty()
                 : Optional.of("was changed in the member at " + String.join(", ", drift));
     }
 
-    /**
-     * Returns the reason to keep an object that is no longer placed on this member, or empty to
-     * delete it.
-     */
-    private static Optional<String> reasonToKeepOrphan(
-            Input input, ResourceKey key, Set<Namespace> drainingNamespaces) {
+    /** Plans a copy that is no longer placed on this member. */
+    private void planOrphan(Document copy) {
+        if (context.desiredState().holds().unreadable().contains(key.namespace())) {
+            waitFor(NamespaceHolds.UNREADABLE_MESSAGE);
+        } else if (ClaimRetention.forbidsDelete(key, copy, context)) {
+            // Kubernetes would delete the StatefulSet's claims with it, so only stop its pods.
+            waitFor(ClaimRetention.REASON);
+            if (!ClaimRetention.isStopped(copy)) {
+                apply =
+                        Optional.of(
+                                new CopyPlan.Apply(
+                                        key,
+                                        ClaimRetention.stoppedManifest(copy, federation),
+                                        ClaimRetention.REASON,
+                                        live,
+                                        false));
+            }
+        } else {
+            waiting = reasonToKeepOrphan(copy);
+            deletes = waiting.isEmpty();
+        }
+    }
+
+    private Optional<String> reasonToKeepOrphan(Document copy) {
         if (ManagedMetadata.isShared(key)) {
             return Optional.of(
                     "is not deleted, because other users of the member may depend on it");
@@ -338,27 +275,34 @@ final class ApplyPlanner {
         if (key.type().equals(ResourceType.CUSTOM_RESOURCE_DEFINITIONS)) {
             return Optional.of("is not deleted, because all objects of its kind would go with it");
         }
-        Document live = input.context().liveObjects().get(key);
-        if (live != null && ManagedMetadata.isImport(live)) {
+        if (ManagedMetadata.isImport(copy)) {
             return Optional
                     .empty(); // a stale EndpointSlice would send traffic to pods that are gone
         }
-        if (live != null && JobRunOnceRule.isRetained(key, live, input.context())) {
-            return Optional.of("has finished and stays until the " + live.kind() + " is deleted");
+        if (JobRunOnceRule.isRetained(key, copy, context)) {
+            return Optional.of("has finished and stays until the " + copy.kind() + " is deleted");
         }
-        if (key.type().equals(ResourceType.VOLUME_CLAIMS)
-                && input.context().desiredState().templateExists().test(key)) {
+        boolean hasTemplate = context.desiredState().templateExists(key);
+        if (key.type().equals(ResourceType.VOLUME_CLAIMS) && hasTemplate) {
             return Optional.of("keeps its data until the claim is deleted from the federation");
         }
-        if (key.type().equals(ResourceType.VOLUMES)
-                && input.context().desiredState().templateExists().test(key)) {
+        if (key.type().equals(ResourceType.VOLUMES) && hasTemplate) {
             return Optional.of("keeps its data until the volume is deleted from the federation");
         }
         if (!DesiredObject.isWorkload(key.type())
-                && !input.context().replicaCounts().containsKey(key)
-                && drainingNamespaces.contains(key.namespace())) {
+                && !context.replicaCounts().containsKey(key)
+                && input.namespaceHolds().contains(DependencyHold.DRAINING)) {
             return Optional.of("is kept until the workloads of its namespace have moved");
         }
+        if (Placement.CONFIGURATION_TYPES.contains(key.type())
+                && hasTemplate
+                && input.namespaceHolds().contains(DependencyHold.OVERRIDE_FAILS)) {
+            return Optional.of("is kept while an override in its namespace fails");
+        }
         return Optional.empty();
+    }
+
+    private void waitFor(String reason) {
+        waiting = Optional.of(reason);
     }
 }

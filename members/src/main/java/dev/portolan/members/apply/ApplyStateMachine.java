@@ -1,336 +1,230 @@
 package dev.portolan.members.apply;
 
+import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.MembersOptions;
+import dev.portolan.members.apply.CopyState.Failure;
+import dev.portolan.members.apply.CopyState.RecentWrite;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ImmutableCopy;
-import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
- * The state machine of a {@link ManifestApplier}. It adds per-object backoff to the plan, and
+ * Advances the {@link CopyState} of the objects in one member. It adds backoff to each plan, and
  * remembers recent writes so that a lagging informer cache does not cause them to be repeated. No
- * I/O.
+ * I/O; thread-safe.
  */
-final class ApplyStateMachine {
-    /** Bounds the time for which one namespace's backlog delays the next pass. */
-    static final int MAX_WRITES_PER_NAMESPACE = 128;
-
+public final class ApplyStateMachine {
     private static final Duration MAX_WATCH_LAG = Duration.ofSeconds(5);
 
-    private final ApplyPlanner planner;
-    private final Duration initialBackoff;
-    private final Duration maxBackoff;
+    private final FederationUid federation;
+    private final MembersOptions options;
+    private final OverrideBudget budget = new OverrideBudget();
 
-    ApplyStateMachine(ApplyPlanner planner, MembersOptions options) {
-        this.planner = planner;
-        this.initialBackoff = options.initialBackoff();
-        this.maxBackoff = options.maxBackoff();
+    public ApplyStateMachine(FederationUid federation, MembersOptions options) {
+        this.federation = federation;
+        this.options = options;
     }
 
     /**
-     * The applier's state between steps.
-     *
-     * @param failures the last failure of each object that has not been written since
-     * @param waiting the deferred objects of the last plan, with their reasons
-     * @param driftBaselines the field paths that do not count as drift; see {@link
-     *     ApplyPlanner#plan}
-     * @param recentWrites the writes that the informer cache may not show yet
+     * @param plan has a write only if that is due
      */
-    record State(
-            Map<ResourceKey, Failure> failures,
-            Map<ResourceKey, String> waiting,
-            Map<ResourceKey, Set<String>> driftBaselines,
-            Map<ResourceKey, RecentWrite> recentWrites) {
-        static final State EMPTY = new State(Map.of(), Map.of(), Map.of(), Map.of());
+    public record Step(CopyState state, CopyPlan plan) {}
 
-        State {
-            failures = ImmutableCopy.of(failures);
-            waiting = ImmutableCopy.of(waiting);
-            driftBaselines = ImmutableCopy.of(driftBaselines);
-            recentWrites = ImmutableCopy.of(recentWrites);
-        }
-    }
+    /** The result of a write. */
+    public sealed interface Result {}
+
+    public record Applied(CopyPlan.Apply apply, Document live) implements Result {}
 
     /**
-     * The backoff state of an object whose write failed.
-     *
-     * @param attempts the number of consecutive failures
-     * @param retryAt the earliest retry, unless the manifest changes
-     * @param contentDigest the digest of the manifest; empty for a delete
+     * @param live the copy after the patch; empty if it is gone
      */
-    record Failure(int attempts, Instant retryAt, String contentDigest, String message) {}
+    public record Patched(CopyPlan.Apply patch, Optional<Document> live) implements Result {}
+
+    public record Deleted() implements Result {}
+
+    public record Failed(String contentDigest, String message) implements Result {}
 
     /**
-     * A successful write that overrides the informer cache until the watch delivers it.
-     *
-     * @param live the object after the write; empty after a delete
-     * @param replaced the cached object before the write, needed because a drift repair does not
-     *     change the digest
-     * @param expiresAt the time after which the cache is trusted again in any case
+     * @param namespaceHolds the holds of all copies in the object's namespace
      */
-    record RecentWrite(Optional<Document> live, Optional<Document> replaced, Instant expiresAt) {}
-
-    sealed interface Input {}
-
-    record Reconcile(ApplyContext context) implements Input {}
-
-    /** The results of the writes of one tier. */
-    record Results(List<Result> results) implements Input {}
-
-    sealed interface Result {}
-
-    record Applied(ApplyPlan.Apply apply, Document live) implements Result {}
-
-    /**
-     * @param live the copy after the patch; empty if it is released or gone
-     */
-    record Patched(ApplyPlan.Apply patch, Optional<Document> live) implements Result {}
-
-    record Deleted(ResourceKey key) implements Result {}
-
-    record Failed(ResourceKey key, String contentDigest, String message) implements Result {}
-
-    /** Ends every backoff, because a cause of failures may be gone. */
-    record RetryNow() implements Input {}
-
-    sealed interface Effect {}
-
-    /**
-     * The writes of one pass: applies in the order of their tiers, then deletes.
-     *
-     * @param hasBacklog whether more writes are due than this pass takes
-     */
-    record ExecuteWrites(
-            List<ApplyPlan.Apply> applies, List<ResourceKey> deletes, boolean hasBacklog)
-            implements Effect {}
-
-    /**
-     * Records a warning event for a failed write. Repeated failures with the same message are
-     * reported once.
-     */
-    record ReportFailure(ResourceKey key, String message) implements Effect {}
-
-    /** Replaces the findings of the previous pass. A pass without any has no such effect. */
-    record ReportFindings(Map<ResourceKey, ControlFinding> findings) implements Effect {}
-
-    record Transition(State state, List<Effect> effects) {}
-
-    Transition step(State state, Input input, Instant now) {
-        return switch (input) {
-            case Reconcile(ApplyContext context) -> reconcile(state, context, now);
-            case RetryNow() -> retryNow(state, now);
-            case Results(List<Result> results) -> recordResults(state, results, now);
-        };
-    }
-
-    /**
-     * Returns the failure of an apply that must not be tried. An object that cannot be watched
-     * could never be deleted again, and pods must not start before their namespace has its labels.
-     */
-    static Optional<Result> checkPrerequisites(
-            State state, ApplyPlan.Apply apply, ApplyContext context) {
-        ResourceKey key = apply.key();
-        Failure namespaceFailure =
-                state.failures()
-                        .get(ResourceKey.of(ResourceType.NAMESPACES, key.namespace().name()));
-        return CustomKindRule.obstacle(key.type(), context, state.failures())
-                .or(() ->
-                        Optional.ofNullable(namespaceFailure)
-                                .filter(_ -> !context.derivedObjects().containsKey(key))
-                                .map(failure ->
-                                        "waits for namespace "
-                                                + key.namespace()
-                                                + ": "
-                                                + failure.message()))
-                .map(message ->
-                        new Failed(key, ManagedMetadata.contentDigest(apply.body()), message));
-    }
-
-    private Transition reconcile(State state, ApplyContext observed, Instant now) {
-        Map<ResourceKey, RecentWrite> recentWrites = new HashMap<>(state.recentWrites());
-        recentWrites.entrySet().removeIf(entry -> hasWatchCaughtUp(entry, observed, now));
+    public Step plan(
+            ResourceKey key,
+            CopyState state,
+            ApplyContext observed,
+            Set<DependencyHold> namespaceHolds,
+            Instant now) {
+        Optional<Document> cached = Optional.ofNullable(observed.liveObjects().get(key));
+        Optional<RecentWrite> recentWrite =
+                state.recentWrite()
+                        .filter(write ->
+                                now.isBefore(write.expiresAt()) && !isShownBy(cached, write));
         ApplyContext context =
-                observed.withLiveObjects(overlay(observed.liveObjects(), recentWrites));
-        ControlledPlanner.Revised revised =
-                ControlledPlanner.revise(
-                        planner.plan(context, state.driftBaselines()),
-                        context,
-                        state.driftBaselines());
-        ApplyPlan plan = revised.plan();
-        List<ApplyPlan.Apply> applies =
-                plan.applies().stream()
-                        .filter(apply ->
-                                isDue(
-                                        state,
-                                        apply.key(),
-                                        ManagedMetadata.contentDigest(apply.body()),
-                                        now))
-                        .toList();
-        List<ResourceKey> deletes =
-                plan.deletes().stream().filter(key -> isDue(state, key, "", now)).toList();
-        Set<ResourceKey> pendingKeys = new HashSet<>(plan.deletes());
-        plan.applies().forEach(apply -> pendingKeys.add(apply.key()));
-        Map<ResourceKey, Failure> failures = new HashMap<>(state.failures());
-        failures.keySet().retainAll(pendingKeys);
-        Map<ResourceKey, Set<String>> driftBaselines = new HashMap<>(state.driftBaselines());
-        driftBaselines.keySet().retainAll(context.liveObjects().keySet());
-        driftBaselines.putAll(plan.newDriftBaselines());
-        // Set an empty baseline, so that later differences are drift even if they look like a
-        // dropped zero value.
-        context.liveObjects().keySet().stream()
-                .filter(key -> !plan.waiting().containsKey(key))
-                .forEach(key -> driftBaselines.putIfAbsent(key, Set.of()));
-        List<Effect> effects = new ArrayList<>();
-        if (!revised.findings().isEmpty()) {
-            effects.add(new ReportFindings(revised.findings()));
-        }
-        if (!applies.isEmpty() || !deletes.isEmpty()) {
-            effects.add(limitPerNamespace(applies, deletes));
-        }
-        plan.waiting()
-                .forEach((key, reason) -> {
-                    if (OverrideFailure.isCauseOf(reason)
-                            && !reason.equals(state.waiting().get(key))) {
-                        effects.add(new ReportFailure(key, reason));
-                    }
-                });
-        return new Transition(
-                new State(failures, plan.waiting(), driftBaselines, recentWrites), effects);
+                recentWrite
+                        .map(write -> observed.withLiveObject(key, write.live()))
+                        .orElse(observed);
+        var input = new ApplyPlanner.Input(key, context, state.driftBaseline(), namespaceHolds);
+        CopyPlan plan =
+                new ControlledPlanner(input, new ApplyPlanner(federation, budget, input).plan())
+                        .revise();
+
+        // An empty baseline makes later differences drift, even if they look like a dropped zero
+        // value.
+        Optional<Set<String>> baseline =
+                plan.newDriftBaseline()
+                        .or(state::driftBaseline)
+                        .or(() ->
+                                plan.waiting().isEmpty() ? Optional.of(Set.of()) : Optional.empty())
+                        .filter(_ -> input.live().isPresent());
+        Optional<String> autoscaler =
+                Optional.ofNullable(context.facts().autoscalers().get(key))
+                        .filter(_ ->
+                                cached.isPresent()
+                                        && context.desiredState().byKey().containsKey(key));
+        Optional<Failure> failure = state.failure().filter(_ -> plan.writes());
+        String digest =
+                plan.apply().map(apply -> ManagedMetadata.contentDigest(apply.body())).orElse("");
+        boolean backsOff =
+                failure.filter(last ->
+                                last.contentDigest().equals(digest) && now.isBefore(last.retryAt()))
+                        .isPresent();
+        return new Step(
+                new CopyState(
+                        failure,
+                        baseline,
+                        recentWrite,
+                        plan.waiting(),
+                        plan.finding(),
+                        plan.holds(),
+                        autoscaler),
+                backsOff ? plan.withoutWrite() : plan);
     }
 
-    /**
-     * Takes the first writes of each namespace, and all cluster-scoped ones, which the others may
-     * need.
-     */
-    private static ExecuteWrites limitPerNamespace(
-            List<ApplyPlan.Apply> applies, List<ResourceKey> deletes) {
-        Map<Namespace, Integer> counts = new HashMap<>();
-        Predicate<ResourceKey> withinLimit =
-                key ->
-                        key.namespace().isNone()
-                                || counts.merge(key.namespace(), 1, Integer::sum)
-                                        <= MAX_WRITES_PER_NAMESPACE;
-        List<ApplyPlan.Apply> selectedApplies =
-                applies.stream().filter(apply -> withinLimit.test(apply.key())).toList();
-        List<ResourceKey> selectedDeletes = deletes.stream().filter(withinLimit).toList();
-        return new ExecuteWrites(
-                selectedApplies,
-                selectedDeletes,
-                selectedApplies.size() < applies.size() || selectedDeletes.size() < deletes.size());
-    }
-
-    private static boolean hasWatchCaughtUp(
-            Map.Entry<ResourceKey, RecentWrite> entry, ApplyContext observed, Instant now) {
-        Optional<Document> cached = Optional.ofNullable(observed.liveObjects().get(entry.getKey()));
+    private static boolean isShownBy(Optional<Document> cached, RecentWrite write) {
         boolean sameContent =
                 cached.map(ManagedMetadata::contentDigest)
-                                .equals(entry.getValue().live().map(ManagedMetadata::contentDigest))
-                        && cached.map(Document::uid)
-                                .equals(entry.getValue().live().map(Document::uid));
+                                .equals(write.live().map(ManagedMetadata::contentDigest))
+                        && cached.map(Document::uid).equals(write.live().map(Document::uid));
         // The status of an import is a second write, which the watch shows later.
         boolean sameStatus =
                 cached.filter(ManagedMetadata::isImport)
                         .map(object -> object.at("status"))
                         .equals(
-                                entry.getValue()
-                                        .live()
+                                write.live()
                                         .filter(ManagedMetadata::isImport)
                                         .map(object -> object.at("status")));
-        boolean stale = cached.isPresent() && cached.equals(entry.getValue().replaced());
-        return (sameContent && sameStatus && !stale) || !now.isBefore(entry.getValue().expiresAt());
+        boolean stale = cached.isPresent() && cached.equals(write.replaced());
+        return sameContent && sameStatus && !stale;
     }
 
-    private static Map<ResourceKey, Document> overlay(
-            Map<ResourceKey, Document> liveObjects, Map<ResourceKey, RecentWrite> recentWrites) {
-        Map<ResourceKey, Document> overlaid = new HashMap<>(liveObjects);
-        recentWrites.forEach((key, write) ->
-                write.live()
-                        .ifPresentOrElse(
-                                live -> overlaid.put(key, live), () -> overlaid.remove(key)));
-        return overlaid;
+    /**
+     * Returns the failure of an apply that must not be tried. An object that cannot be watched
+     * could never be deleted again, and pods must not start before their namespace has its labels.
+     *
+     * @param failures returns the message of an object's last write, if that has failed
+     */
+    public static Optional<Result> checkPrerequisites(
+            CopyPlan.Apply apply,
+            ApplyContext context,
+            Function<ResourceKey, Optional<String>> failures) {
+        ResourceKey key = apply.key();
+        return CustomKindRule.obstacle(key.type(), context, failures)
+                .or(() ->
+                        failures.apply(
+                                        ResourceKey.of(
+                                                ResourceType.NAMESPACES, key.namespace().name()))
+                                .filter(_ -> !context.derivedObjects().containsKey(key))
+                                .map(failure ->
+                                        "waits for namespace " + key.namespace() + ": " + failure))
+                .map(message -> new Failed(ManagedMetadata.contentDigest(apply.body()), message));
     }
 
-    private static boolean isDue(State state, ResourceKey key, String contentDigest, Instant now) {
-        Failure failure = state.failures().get(key);
-        return failure == null
-                || !failure.contentDigest().equals(contentDigest)
-                || !now.isBefore(failure.retryAt());
-    }
-
-    private static Transition retryNow(State state, Instant now) {
-        Map<ResourceKey, Failure> failures = new HashMap<>(state.failures());
-        failures.replaceAll((_, last) -> new Failure(0, now, last.contentDigest(), last.message()));
-        return new Transition(
-                new State(failures, state.waiting(), state.driftBaselines(), state.recentWrites()),
-                List.of());
-    }
-
-    private Transition recordResults(State state, List<Result> results, Instant now) {
-        Map<ResourceKey, Failure> failures = new HashMap<>(state.failures());
-        Map<ResourceKey, Set<String>> driftBaselines = new HashMap<>(state.driftBaselines());
-        Map<ResourceKey, RecentWrite> recentWrites = new HashMap<>(state.recentWrites());
-        List<Effect> effects = new ArrayList<>();
-        for (Result result : results) {
-            switch (result) {
-                case Patched(ApplyPlan.Apply patch, Optional<Document> live) -> {
-                    failures.remove(patch.key());
-                    recentWrites.put(
-                            patch.key(),
-                            new RecentWrite(live, patch.cached(), now.plus(MAX_WATCH_LAG)));
+    /** Returns the state after a write. */
+    public CopyState record(CopyState state, Result result, Instant now) {
+        return switch (result) {
+            case Patched(CopyPlan.Apply patch, Optional<Document> live) ->
+                    written(
+                            state,
+                            state.driftBaseline(),
+                            live.filter(_ -> patch.verb() != CopyPlan.Verb.RELEASE),
+                            patch.cached(),
+                            now);
+            case Applied(CopyPlan.Apply apply, Document live) -> {
+                Set<String> differing = DriftDetector.differingPaths(apply.body(), live);
+                if (apply.autoscaled()) {
+                    differing.remove(DriftDetector.REPLICAS_PATH);
                 }
-                case Applied(ApplyPlan.Apply apply, Document live) -> {
-                    Set<String> differing = DriftDetector.differingPaths(apply.body(), live);
-                    if (apply.autoscaled()) {
-                        differing.remove(DriftDetector.REPLICAS_PATH);
-                    }
-                    failures.remove(apply.key());
-                    driftBaselines.put(apply.key(), differing);
-                    recentWrites.put(
-                            apply.key(),
-                            new RecentWrite(
-                                    Optional.of(live), apply.cached(), now.plus(MAX_WATCH_LAG)));
-                }
-                case Deleted(ResourceKey key) -> {
-                    failures.remove(key);
-                    recentWrites.put(
-                            key,
-                            new RecentWrite(
-                                    Optional.empty(), Optional.empty(), now.plus(MAX_WATCH_LAG)));
-                }
-                case Failed(ResourceKey key, String contentDigest, String message) -> {
-                    Optional<Failure> before =
-                            Optional.ofNullable(failures.get(key))
-                                    .filter(last -> last.contentDigest().equals(contentDigest));
-                    int attempts = before.map(Failure::attempts).orElse(0) + 1;
-                    failures.put(
-                            key,
-                            new Failure(
-                                    attempts, now.plus(backoff(attempts)), contentDigest, message));
-                    if (before.filter(last -> last.message().equals(message)).isEmpty()) {
-                        effects.add(new ReportFailure(key, message));
-                    }
-                }
+                yield written(
+                        state,
+                        Optional.of(ImmutableCopy.of(differing)),
+                        Optional.of(live),
+                        apply.cached(),
+                        now);
             }
-        }
-        return new Transition(
-                new State(failures, state.waiting(), driftBaselines, recentWrites), effects);
+            case Deleted() ->
+                    written(state, Optional.empty(), Optional.empty(), Optional.empty(), now);
+            case Failed(String contentDigest, String message) -> {
+                int attempts =
+                        state.failure()
+                                        .filter(last -> last.contentDigest().equals(contentDigest))
+                                        .map(Failure::attempts)
+                                        .orElse(0)
+                                + 1;
+                yield state.afterWrite(
+                        Optional.of(
+                                new Failure(
+                                        attempts,
+                                        now.plus(backoff(attempts)),
+                                        contentDigest,
+                                        message)),
+                        state.driftBaseline(),
+                        state.recentWrite());
+            }
+        };
+    }
+
+    private static CopyState written(
+            CopyState state,
+            Optional<Set<String>> baseline,
+            Optional<Document> live,
+            Optional<Document> replaced,
+            Instant now) {
+        return state.afterWrite(
+                Optional.empty(),
+                baseline,
+                Optional.of(new RecentWrite(live, replaced, now.plus(MAX_WATCH_LAG))));
     }
 
     private Duration backoff(int attempts) {
-        Duration delay = initialBackoff.multipliedBy(1L << Math.min(attempts - 1, 20));
-        return delay.compareTo(maxBackoff) > 0 ? maxBackoff : delay;
+        Duration delay = options.initialBackoff().multipliedBy(1L << Math.min(attempts - 1, 20));
+        return delay.compareTo(options.maxBackoff()) > 0 ? options.maxBackoff() : delay;
+    }
+
+    /**
+     * Returns the longest time until the next plan; empty to wait for a change. A copy that waits,
+     * or is kept for a former owner, depends on objects whose changes do not wake it.
+     */
+    public Optional<Duration> delayAfter(
+            ResourceKey key, CopyState state, ApplyContext context, Instant now) {
+        Document copy = context.liveObjects().get(key);
+        boolean isUnsettled =
+                state.waiting().isPresent()
+                        || (copy != null && KeepMark.hasFormerOwners(key, copy, context));
+        return Stream.of(
+                        state.failure().map(Failure::retryAt),
+                        state.recentWrite().map(RecentWrite::expiresAt),
+                        Optional.of(now.plus(options.resyncInterval())).filter(_ -> isUnsettled))
+                .flatMap(Optional::stream)
+                .min(Comparator.naturalOrder())
+                .map(time -> Duration.between(now, time));
     }
 }

@@ -8,7 +8,7 @@ import java.util.Set;
  * The dependency order of resource types. Objects are applied to a member cluster in this order and
  * deleted in reverse.
  */
-enum ApplyTier {
+public enum ApplyTier {
     FOUNDATIONS,
     CONFIGURATION,
     CLAIMS,
@@ -18,7 +18,7 @@ enum ApplyTier {
     private static final Set<String> FOUNDATION_PLURALS =
             Set.of("namespaces", "customresourcedefinitions", "storageclasses", "priorityclasses");
 
-    static ApplyTier of(ResourceType type) {
+    public static ApplyTier of(ResourceType type) {
         if (FOUNDATION_PLURALS.contains(type.plural())) {
             return FOUNDATIONS;
         }

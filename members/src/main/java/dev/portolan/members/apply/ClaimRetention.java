@@ -32,7 +32,7 @@ public final class ClaimRetention {
     static boolean forbidsDelete(ResourceKey key, Document copy, ApplyContext context) {
         return key.type().equals(ResourceType.STATEFUL_SETS)
                 && copy.text("spec", POLICY_FIELD, "whenDeleted").equals("Delete")
-                && context.desiredState().templateExists().test(key);
+                && context.desiredState().templateExists(key);
     }
 
     /**

@@ -6,7 +6,6 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Revision;
 
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * The content that a staged rollout gives each member in place of an object's newest template.
@@ -41,10 +40,5 @@ public record ContentPins(Map<ClusterName, Pin> byMember, Pin others) {
     /** Returns true for the result of {@link DesiredObject#in} if its copy must not be written. */
     public boolean isHeld() {
         return others instanceof Pin.Held;
-    }
-
-    /** Returns the snapshot that the result of {@link DesiredObject#in} has as its template. */
-    Optional<Revision> snapshot() {
-        return others instanceof Pin.Snapshot pin ? Optional.of(pin.revision()) : Optional.empty();
     }
 }

@@ -7,11 +7,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceKey;
 
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Map;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -19,124 +15,117 @@ import java.util.stream.Collectors;
 /**
  * Revises the plan of the {@link ApplyPlanner} under the {@link PropagationControls}. It releases
  * the copies that are to be kept, drops the repairs of ignored or reported drift, holds back what
- * is suspended or may not start yet, and maintains each {@link KeepMark}. Pure.
+ * is suspended or may not start yet, and maintains each {@link KeepMark}. Deterministic; an
+ * instance revises one plan.
  */
 final class ControlledPlanner {
     private static final int MAX_REPORTED_PATHS = 10;
     private static final Document RELEASE_PATCH =
             Document.empty().edit(ManagedMetadata::putRemoval);
 
+    private final ApplyPlanner.Input input;
+    private final CopyPlan plan;
+    private final ResourceKey key;
     private final ApplyContext context;
     private final SuspensionRule suspension;
-    private final Map<ResourceKey, Set<String>> oldBaselines;
-    private final Map<ResourceKey, Set<String>> newBaselines;
-    private final Map<ResourceKey, ApplyPlan.Apply> applies = new LinkedHashMap<>();
-    private final Set<ResourceKey> deletes;
-    private final Map<ResourceKey, String> waiting;
-    private final Map<ResourceKey, ControlFinding> findings = new HashMap<>();
+    private Optional<String> waiting;
+    private Optional<ControlFinding> finding = Optional.empty();
 
-    /** The revised plan, and the writes that it leaves out. */
-    record Revised(ApplyPlan plan, Map<ResourceKey, ControlFinding> findings) {}
-
-    private ControlledPlanner(
-            ApplyPlan plan, ApplyContext context, Map<ResourceKey, Set<String>> baselines) {
-        this.context = context;
-        this.suspension = new SuspensionRule(context);
-        this.oldBaselines = baselines;
-        this.newBaselines = plan.newDriftBaselines();
-        this.deletes = new LinkedHashSet<>(plan.deletes());
-        this.waiting = new HashMap<>(plan.waiting());
-        plan.applies().forEach(apply -> applies.put(apply.key(), apply));
+    ControlledPlanner(ApplyPlanner.Input input, CopyPlan plan) {
+        this.input = input;
+        this.plan = plan;
+        key = input.key();
+        context = input.context();
+        suspension = new SuspensionRule(context);
+        waiting = plan.waiting();
     }
 
-    /**
-     * @param driftBaselines those with which the plan was made
-     */
-    static Revised revise(
-            ApplyPlan plan, ApplyContext context, Map<ResourceKey, Set<String>> driftBaselines) {
-        return new ControlledPlanner(plan, context, driftBaselines).revise();
-    }
-
-    private Revised revise() {
-        context.liveObjects().forEach(this::releaseIfKept);
-        for (ApplyPlan.Apply planned : List.copyOf(applies.values())) {
-            applies.compute(
-                    planned.key(),
-                    (_, apply) ->
-                            underDriftRule(planned)
-                                    .filter(this::mayProceed)
-                                    .map(this::withMark)
-                                    .orElse(null));
+    CopyPlan revise() {
+        Optional<CopyPlan.Apply> release = input.live().flatMap(this::releaseIfKept);
+        if (release.isPresent()) {
+            waiting = Optional.empty();
         }
-        deletes.removeIf(key ->
-                hold(key, ControlFinding.Kind.Suspended, suspension.reasonToHoldDelete(key)));
-        context.liveObjects().forEach(this::updateMark);
-        return new Revised(
-                new ApplyPlan(
-                        List.copyOf(applies.values()), List.copyOf(deletes), waiting, newBaselines),
-                findings);
+        Optional<CopyPlan.Apply> apply =
+                release.or(plan::apply)
+                        .flatMap(this::underDriftRule)
+                        .filter(this::mayProceed)
+                        .map(this::withMark);
+        boolean deletes =
+                plan.deletes()
+                        && release.isEmpty()
+                        && !hold(
+                                ControlFinding.Kind.Suspended,
+                                suspension.reasonToHoldDelete(key, input.namespaceHolds()));
+        Set<DependencyHold> holds = new HashSet<>(plan.holds());
+        if (input.live().isPresent() && suspension.holdsDependencies(key)) {
+            holds.add(DependencyHold.SUSPENDED);
+        }
+        return new CopyPlan(
+                deletes ? Optional.empty() : input.live().flatMap(this::updateMark).or(() -> apply),
+                deletes,
+                waiting,
+                plan.newDriftBaseline(),
+                finding,
+                holds);
     }
 
-    private void releaseIfKept(ResourceKey key, Document copy) {
+    private Optional<CopyPlan.Apply> releaseIfKept(Document copy) {
         boolean mayBeKept =
                 !KeepMark.of(copy).isEmpty() || context.controls().uses().containsKey(key);
-        if (mayBeKept
-                && !isPlacedHere(key)
-                && !copy.has("metadata", "labels", ManagedMetadata.DERIVED)
-                && KeepMark.appliesTo(key)
-                && !context.desiredState().holds().unreadable().contains(key.namespace())
-                && KeepMark.shouldRelease(key, copy, context)) {
-            deletes.remove(key);
-            waiting.remove(key);
-            applies.put(
-                    key,
-                    ApplyPlan.Apply.patch(
-                            ApplyPlan.Verb.RELEASE,
-                            key,
-                            RELEASE_PATCH,
-                            "its template or policy was deleted with onDelete: Keep",
-                            copy));
-        }
+        boolean releases =
+                mayBeKept
+                        && !context.isPlacedHere(key)
+                        && !copy.has("metadata", "labels", ManagedMetadata.DERIVED)
+                        && KeepMark.appliesTo(key)
+                        && !context.desiredState().holds().unreadable().contains(key.namespace())
+                        && KeepMark.shouldRelease(key, copy, context);
+        return releases
+                ? Optional.of(
+                        CopyPlan.Apply.patch(
+                                CopyPlan.Verb.RELEASE,
+                                key,
+                                RELEASE_PATCH,
+                                "its template or policy was deleted with onDelete: Keep",
+                                copy))
+                : Optional.empty();
     }
 
     /**
      * Updates a mark ahead of any other write, and even under a suspension: a copy without it would
      * be deleted against the user's wish.
      */
-    private void updateMark(ResourceKey key, Document copy) {
-        String mark = KeepMark.wanted(key, Optional.of(copy), context);
-        if (!mark.equals(KeepMark.of(copy))
-                && isPlacedHere(key)
-                && KeepMark.appliesTo(key)
-                && !deletes.contains(key)) {
-            applies.put(
-                    key,
-                    ApplyPlan.Apply.patch(
-                            ApplyPlan.Verb.MARK,
-                            key,
-                            KeepMark.patch(mark),
-                            "onDelete changed",
-                            copy));
+    private Optional<CopyPlan.Apply> updateMark(Document copy) {
+        if (!context.isPlacedHere(key) || !KeepMark.appliesTo(key)) {
+            return Optional.empty();
         }
+        return Optional.of(KeepMark.wanted(key, Optional.of(copy), context))
+                .filter(mark -> !mark.equals(KeepMark.of(copy)))
+                .map(mark ->
+                        CopyPlan.Apply.patch(
+                                CopyPlan.Verb.MARK,
+                                key,
+                                KeepMark.patch(mark),
+                                "onDelete changed",
+                                copy));
     }
 
-    private ApplyPlan.Apply withMark(ApplyPlan.Apply apply) {
-        if (apply.verb() != ApplyPlan.Verb.APPLY || !KeepMark.appliesTo(apply.key())) {
+    private CopyPlan.Apply withMark(CopyPlan.Apply apply) {
+        if (apply.verb() != CopyPlan.Verb.APPLY || !KeepMark.appliesTo(key)) {
             return apply;
         }
         String mark =
-                isPlacedHere(apply.key())
-                        ? KeepMark.wanted(apply.key(), apply.cached(), context)
+                context.isPlacedHere(key)
+                        ? KeepMark.wanted(key, apply.cached(), context)
                         : apply.cached().map(KeepMark::of).orElse("");
         return apply.with(KeepMark.addTo(apply.body(), mark), apply.reason(), apply.ignored());
     }
 
     /** Returns the apply without its ignored fields; empty if nothing is left to write. */
-    private Optional<ApplyPlan.Apply> underDriftRule(ApplyPlan.Apply apply) {
-        ResourceKey key = apply.key();
+    private Optional<CopyPlan.Apply> underDriftRule(CopyPlan.Apply apply) {
+
         DriftRule rule = context.controls().drift(key);
         if (rule.equals(DriftRule.CORRECT)
-                || apply.verb() != ApplyPlan.Verb.APPLY
+                || apply.verb() != CopyPlan.Verb.APPLY
                 || SuspensionRule.isFencing(apply, context)
                 || ClaimRetention.isStopped(apply.body())
                 || apply.cached().filter(ClaimRetention::isStopped).isPresent()) {
@@ -154,13 +143,13 @@ final class ControlledPlanner {
         DriftDetector.removeExcused(
                 drift,
                 key,
-                newBaselines.getOrDefault(key, oldBaselines.getOrDefault(key, Set.of())),
+                plan.newDriftBaseline().or(input::driftBaseline).orElse(Set.of()),
                 apply.autoscaled());
         if (drift.isEmpty()) {
             return Optional.empty();
         }
         if (rule.mode() == DriftRule.Mode.Report) {
-            findings.put(key, new ControlFinding(ControlFinding.Kind.Drifted, describe(drift)));
+            finding = Optional.of(new ControlFinding(ControlFinding.Kind.Drifted, describe(drift)));
             return Optional.empty();
         }
         return Optional.of(
@@ -173,17 +162,17 @@ final class ControlledPlanner {
         return MessageText.abbreviate(more > 0 ? listed + " and " + more + " more" : listed);
     }
 
-    private boolean mayProceed(ApplyPlan.Apply apply) {
-        ResourceKey key = apply.key();
+    private boolean mayProceed(CopyPlan.Apply apply) {
+
         Optional<String> startOrder =
                 apply.cached().isEmpty() && context.controls().awaitingStart().contains(key)
                         ? Optional.of(
                                 "waits for the workloads in its annotation "
                                         + PropagationAnnotations.START_AFTER)
                         : Optional.empty();
-        return !hold(key, ControlFinding.Kind.Suspended, suspension.reasonToHold(apply))
+        return !hold(ControlFinding.Kind.Suspended, suspension.reasonToHold(apply))
                 && (SuspensionRule.isFencing(apply, context)
-                        || !(hold(key, ControlFinding.Kind.WaitingToStart, startOrder)
+                        || !(hold(ControlFinding.Kind.WaitingToStart, startOrder)
                                 || holdWithoutPolicy(apply)));
     }
 
@@ -191,30 +180,24 @@ final class ControlledPlanner {
      * Holds an apply whose Placement has outlived its policy. The policy may have suspended it,
      * ignored a field or overridden it, and the scheduler is about to decide again.
      */
-    private boolean holdWithoutPolicy(ApplyPlan.Apply apply) {
+    private boolean holdWithoutPolicy(CopyPlan.Apply apply) {
         DesiredObject desired = context.desiredState().byKey().get(apply.key());
         boolean isHeld =
-                apply.verb() == ApplyPlan.Verb.APPLY
+                apply.verb() == CopyPlan.Verb.APPLY
                         && desired != null
                         && desired.overrides().unknown();
         if (isHeld) {
-            waiting.put(
-                    apply.key(), "waits for a new decision, since its policy no longer applies");
+            waiting = Optional.of("waits for a new decision, since its policy no longer applies");
         }
         return isHeld;
     }
 
     /** Records a reason to wait, and returns true if there is one. */
-    private boolean hold(ResourceKey key, ControlFinding.Kind kind, Optional<String> reason) {
+    private boolean hold(ControlFinding.Kind kind, Optional<String> reason) {
         reason.ifPresent(message -> {
-            waiting.put(key, message);
-            findings.put(key, new ControlFinding(kind, message));
+            waiting = Optional.of(message);
+            finding = Optional.of(new ControlFinding(kind, message));
         });
         return reason.isPresent();
-    }
-
-    private boolean isPlacedHere(ResourceKey key) {
-        DesiredObject desired = context.desiredState().byKey().get(key);
-        return desired != null && desired.shares().containsKey(context.member());
     }
 }

@@ -1,5 +1,6 @@
 package dev.portolan.members.apply;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.members.FederationUid;
@@ -15,6 +16,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.volume.GateContainer;
+import dev.portolan.model.workload.JobOutcome;
 import dev.portolan.model.workload.WorkloadInterpreter;
 
 import java.util.Collection;
@@ -179,6 +181,34 @@ public record DesiredObject(
         return template.key();
     }
 
+    /**
+     * Returns true if no write to a member depends on the differences from another version. Only
+     * the results of a Job or Pod are read from a template's status.
+     */
+    public boolean isPropagatedLike(DesiredObject other) {
+        StoredObject theirs = other.template;
+        return !JobOutcome.appliesTo(key().type())
+                && template.created().equals(theirs.created())
+                && other.equals(
+                        new DesiredObject(
+                                theirs,
+                                asked,
+                                shares,
+                                isProtected,
+                                substituteClasses,
+                                custom,
+                                overrides,
+                                pins))
+                && withoutStatus(template).equals(withoutStatus(theirs));
+    }
+
+    private static Map<String, JsonNode> withoutStatus(StoredObject object) {
+        Map<String, JsonNode> fields = new HashMap<>();
+        object.content().node().forEachEntry(fields::put);
+        fields.remove("status");
+        return fields;
+    }
+
     /** Returns true if the copy was made from an earlier template of the same name. */
     public boolean isNewerThan(Document copy) {
         return ManagedMetadata.revision(copy).filter(template.created()::isAfter).isPresent();
@@ -187,6 +217,11 @@ public record DesiredObject(
     /** Returns true if the template is of a type that runs pods. */
     public boolean isWorkload() {
         return custom.isPresent() || isWorkload(key().type());
+    }
+
+    /** Returns true for a workload whose changes reach its members in waves. */
+    public boolean isStagedWorkload() {
+        return isWorkload() && !pins.equals(ContentPins.NONE);
     }
 
     /** Returns true if the type is built in and its objects run pods. */

@@ -44,7 +44,7 @@ final class JobRunOnceRule {
     static boolean isRetained(ResourceKey key, Document copy, ApplyContext context) {
         return JobOutcome.appliesTo(key.type())
                 && JobOutcome.of(copy).isPresent()
-                && context.desiredState().templateExists().test(key)
+                && context.desiredState().templateExists(key)
                 && !isObsolete(key, copy, context);
     }
 

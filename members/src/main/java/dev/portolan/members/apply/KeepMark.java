@@ -78,8 +78,16 @@ public final class KeepMark {
                                         .map(KeepMark::name))
                         .toList();
         return !owners.isEmpty()
-                && (!context.desiredState().templateExists().test(key)
+                && (!context.desiredState().templateExists(key)
                         || owners.stream().anyMatch(owner -> isAbandoned(owner, key, context)));
+    }
+
+    /** Returns true if a mark names an owner for which no Placement asks to keep the copy now. */
+    static boolean hasFormerOwners(ResourceKey key, Document copy, ApplyContext context) {
+        return owners(copy)
+                .anyMatch(owner ->
+                        context.controls().keptFor(key, context.member()).stream()
+                                .noneMatch(current -> name(current).equals(owner)));
     }
 
     /** Returns the JSON merge patch that sets the mark, or removes it if it is empty. */

@@ -16,7 +16,7 @@ import java.util.Optional;
 final class LastCopyRule {
     private LastCopyRule() {}
 
-    static Optional<ApplyPlan.Apply> plan(
+    static Optional<CopyPlan.Apply> plan(
             DesiredObject desired,
             int replicas,
             Document live,
@@ -41,7 +41,7 @@ final class LastCopyRule {
                                 replicas,
                                 federation);
         var apply =
-                new ApplyPlan.Apply(
+                new CopyPlan.Apply(
                         desired.key(),
                         body,
                         "scaled or gated while an override fails",

@@ -1,6 +1,6 @@
 package dev.portolan.members.apply;
 
-import dev.portolan.model.resource.ImmutableCopy;
+import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
@@ -31,7 +31,7 @@ public record MemberFacts(
     public MemberFacts {
         syncedTypes = Set.copyOf(syncedTypes);
         unwatchableTypes = Map.copyOf(unwatchableTypes);
-        autoscalers = ImmutableCopy.of(autoscalers);
+        autoscalers = PersistentMap.copyOf(autoscalers);
         adoptable = Map.copyOf(adoptable);
         volumeClaims = Map.copyOf(volumeClaims);
     }

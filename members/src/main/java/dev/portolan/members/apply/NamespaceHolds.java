@@ -2,9 +2,6 @@ package dev.portolan.members.apply;
 
 import dev.portolan.model.resource.Namespace;
 
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -26,8 +23,8 @@ public record NamespaceHolds(Set<Namespace> unreadable, Set<Namespace> oversized
                     + " the Java heap size";
 
     /**
-     * The leader holds three JSON trees for each copy: in the applier's and the reporter's manifest
-     * caches, and in the informer cache.
+     * The leader holds a JSON tree of each copy in the informer cache, and two more while it writes
+     * it.
      */
     private static final int TREES_PER_COPY = 3;
 
@@ -36,23 +33,12 @@ public record NamespaceHolds(Set<Namespace> unreadable, Set<Namespace> oversized
         oversized = Set.copyOf(oversized);
     }
 
-    /**
-     * Returns the holds, with each namespace allowed {@code maxBytes} for its copies on all
-     * members.
-     */
-    public static NamespaceHolds of(
-            Set<Namespace> unreadable, Collection<DesiredObject> desiredState, long maxBytes) {
-        Map<Namespace, Long> bytes = new HashMap<>();
-        for (DesiredObject desired : desiredState) {
-            bytes.merge(
-                    desired.key().namespace(),
-                    TREES_PER_COPY
-                            * desired.template().content().treeBytes()
-                            * desired.shares().size(),
-                    Long::sum);
-        }
-        bytes.remove(Namespace.NONE);
-        bytes.values().removeIf(sum -> sum <= maxBytes);
-        return new NamespaceHolds(unreadable, bytes.keySet());
+    /** Returns the memory that an object's copies on all members count against its namespace. */
+    public static long bytesOf(DesiredObject desired) {
+        return desired.key().namespace().isNone()
+                ? 0
+                : TREES_PER_COPY
+                        * desired.template().content().treeBytes()
+                        * desired.shares().size();
     }
 }

@@ -1,135 +1,77 @@
 package dev.portolan.members.apply;
 
-import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.policy.PlacementPolicy;
-import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
 
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
- * The step that gives each desired object the override rules that select it. Pure.
+ * Finds the override rules that select an object. Pure.
  *
  * <p>Several policies can reach one object through the workloads that depend on it. Their rules
  * apply in reverse order of precedence, and those of the policy that places the object itself come
  * last, so that they win.
  */
-public final class PolicyOverrides {
-    private final DesiredState state;
-    private final Map<ResourceKey, PlacementPolicy> placedBy = new HashMap<>();
-    private final Map<ResourceKey, Set<PlacementPolicy>> reachedBy = new HashMap<>();
-    private final Map<ResourceKey, DesiredObject> changed = new TreeMap<>();
-
-    private PolicyOverrides(DesiredState state) {
-        this.state = state;
-    }
+final class PolicyOverrides {
+    private PolicyOverrides() {}
 
     /**
-     * @param definitions the CustomResourceDefinitions stored in the control cluster
+     * Returns {@link Overrides#UNKNOWN} if a Placement is out of date, which the scheduler is about
+     * to replace or delete.
      */
-    public static DesiredState addTo(
-            DesiredState state,
-            List<Placement> placements,
-            List<Document> definitions,
+    static Overrides of(
+            StoredObject template,
+            List<PlacedWorkload> users,
             Function<ResourceKey, Optional<StoredObject>> objects) {
-        var step = new PolicyOverrides(state);
-        Map<String, Optional<StoredObject>> policies = new HashMap<>();
-        for (Placement placement : placements) {
-            if (placement.policyKey().isEmpty()) {
+        Optional<PlacementPolicy> own = Optional.empty();
+        Set<PlacementPolicy> reaching = new TreeSet<>(PlacementPolicy.PRECEDENCE.reversed());
+        for (PlacedWorkload user : users) {
+            Optional<ResourceKey> policyKey = user.placement().policyKey();
+            if (policyKey.isEmpty() || !user.propagates(template.key())) {
                 continue;
             }
-            Optional<StoredObject> stored =
-                    policies.computeIfAbsent(
-                            placement.spec().policy(), _ -> placement.policyKey().flatMap(objects));
-            step.add(placement, definitions, stored);
-        }
-        return step.result();
-    }
-
-    private void add(
-            Placement placement, List<Document> definitions, Optional<StoredObject> stored) {
-        Optional<PlacementPolicy> policy;
-        try {
-            policy = stored.flatMap(object -> Overrides.readPolicy(object.content()));
-        } catch (DocumentException e) {
-            // The scheduler reports the policy.
-            markUnknown(placement, DesiredState.workloadKey(placement, definitions));
-            return;
-        }
-        if (stored.isPresent() && policy.isEmpty()) {
-            return;
-        }
-        ResourceKey key = DesiredState.workloadKey(placement, definitions);
-        DesiredObject placed = state.byKey().get(key);
-        if (policy.isEmpty()
-                || (placed != null && !policy.get().selects(placed.template().content()))) {
-            markUnknown(placement, key);
-            return;
-        }
-        placedBy.put(key, policy.get());
-        if (policy.get().spec().overrides().stream()
-                .anyMatch(rule -> !rule.resourceSelectors().isEmpty())) {
-            for (Placement.Dependency dependency : placement.spec().dependencies()) {
-                reachedBy
-                        .computeIfAbsent(
-                                dependency.key(placement.namespace()),
-                                _ -> new TreeSet<>(PlacementPolicy.PRECEDENCE.reversed()))
-                        .add(policy.get());
+            Optional<StoredObject> stored = policyKey.flatMap(objects);
+            Optional<PlacementPolicy> policy;
+            try {
+                policy = stored.flatMap(object -> Overrides.readPolicy(object.content()));
+            } catch (DocumentException e) {
+                return Overrides.UNKNOWN; // The scheduler reports the policy.
+            }
+            if (stored.isEmpty()
+                    || policy.filter(found -> hasDropped(found, objects.apply(user.workload())))
+                            .isPresent()) {
+                return Overrides.UNKNOWN;
+            }
+            if (user.workload().equals(template.key())) {
+                own = policy;
+            } else {
+                policy.ifPresent(reaching::add);
             }
         }
+        own.ifPresent(
+                placing -> reaching.removeIf(policy -> policy.display().equals(placing.display())));
+        return new Overrides(
+                Stream.concat(
+                                reaching.stream()
+                                        .map(policy ->
+                                                Overrides.forDependency(
+                                                        policy, template.content())),
+                                own.stream()
+                                        .map(policy ->
+                                                Overrides.forPlaced(policy, template.content())))
+                        .flatMap(part -> part.rules().stream())
+                        .toList());
     }
 
-    /** The Placement is out of date, and the scheduler is about to replace or delete it. */
-    private void markUnknown(Placement placement, ResourceKey key) {
-        set(key, _ -> Overrides.UNKNOWN);
-        placement
-                .spec()
-                .dependencies()
-                .forEach(dependency ->
-                        set(dependency.key(placement.namespace()), _ -> Overrides.UNKNOWN));
-    }
-
-    private DesiredState result() {
-        placedBy.keySet().forEach(key -> set(key, object -> rulesFor(key, object)));
-        reachedBy.keySet().forEach(key -> set(key, object -> rulesFor(key, object)));
-        if (changed.isEmpty()) {
-            return state;
-        }
-        state.byKey().forEach(changed::putIfAbsent);
-        return state.withObjects(changed);
-    }
-
-    /** Sets the overrides of an object, unless they are set already. */
-    private void set(ResourceKey key, Function<Document, Overrides> overrides) {
-        DesiredObject desired = state.byKey().get(key);
-        if (desired != null) {
-            changed.computeIfAbsent(
-                    key, _ -> desired.withOverrides(overrides.apply(desired.template().content())));
-        }
-    }
-
-    private Overrides rulesFor(ResourceKey key, Document object) {
-        PlacementPolicy own = placedBy.get(key);
-        List<Overrides> parts = new ArrayList<>();
-        for (PlacementPolicy policy : reachedBy.getOrDefault(key, Set.of())) {
-            if (own == null || !own.display().equals(policy.display())) {
-                parts.add(Overrides.forDependency(policy, object));
-            }
-        }
-        if (own != null) {
-            parts.add(Overrides.forPlaced(own, object));
-        }
-        return new Overrides(parts.stream().flatMap(part -> part.rules().stream()).toList());
+    private static boolean hasDropped(PlacementPolicy policy, Optional<StoredObject> workload) {
+        return workload.filter(template -> !policy.selects(template.content())).isPresent();
     }
 }

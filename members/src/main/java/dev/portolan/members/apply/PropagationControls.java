@@ -1,10 +1,11 @@
 package dev.portolan.members.apply;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.collection.PersistentSet;
 import dev.portolan.model.policy.DriftRule;
 import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.ResourceKey;
 
 import java.util.List;
@@ -53,8 +54,8 @@ public record PropagationControls(
     static final String ANNOTATION_SOURCE = "the annotation " + PropagationAnnotations.SUSPEND;
 
     public PropagationControls {
-        uses = ImmutableCopy.of(uses);
-        awaitingStart = Set.copyOf(awaitingStart);
+        uses = PersistentMap.copyOf(uses);
+        awaitingStart = PersistentSet.copyOf(awaitingStart);
         suspendedMembers = Set.copyOf(suspendedMembers);
     }
 

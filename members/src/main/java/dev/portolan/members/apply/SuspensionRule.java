@@ -1,13 +1,13 @@
 package dev.portolan.members.apply;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.base.Suppliers;
 
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceRanges;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.GateContainer;
 import dev.portolan.model.workload.JobOutcome;
@@ -17,14 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Decides which planned writes to one member a suspension holds back. Derived objects, such as
  * service imports, are never held: stale endpoints would misdirect traffic. Nor are the writes on
- * which the fencing and failover of a protected workload rest. One instance serves one pass.
+ * which the fencing and failover of a protected workload rest. Pure.
  */
 final class SuspensionRule {
     /** The types that a suspended copy may still use although its template no longer names them. */
@@ -38,8 +36,6 @@ final class SuspensionRule {
 
     private final ApplyContext context;
     private final PropagationControls controls;
-    private final Supplier<Set<Namespace>> namespacesWithHeldCopies =
-            Suppliers.memoize(this::findNamespacesWithHeldCopies);
 
     SuspensionRule(ApplyContext context) {
         this.context = context;
@@ -47,16 +43,14 @@ final class SuspensionRule {
     }
 
     /** Returns the reason to hold an apply or a release back, or empty if it may be written. */
-    Optional<String> reasonToHold(ApplyPlan.Apply apply) {
+    Optional<String> reasonToHold(CopyPlan.Apply apply) {
         ResourceKey key = apply.key();
         boolean isCreation = apply.cached().isEmpty();
-        if (isDerived(key)
-                || isFencing(apply, context)
-                || (isCreation && servesProtectedWorkload(key))) {
+        if (isDerived(key) || isFencing(apply, context)) {
             return Optional.empty();
         }
         boolean scalesDown =
-                apply.verb() == ApplyPlan.Verb.APPLY
+                apply.verb() == CopyPlan.Verb.APPLY
                         && apply.cached()
                                 .filter(live -> replicas(apply.body()) < replicas(live))
                                 .isPresent();
@@ -65,11 +59,12 @@ final class SuspensionRule {
                         isCreation && isNeededByUnsuspendedWorkload(key)
                                 ? Optional.empty()
                                 : ownSuspension(key))
-                .or(() -> scalesDown ? blockedMove(key) : Optional.empty());
+                .or(() -> scalesDown ? blockedMove(key) : Optional.empty())
+                .filter(_ -> !(isCreation && servesProtectedWorkload(key)));
     }
 
     /** Returns the reason to hold a delete back, or empty if the copy may be deleted. */
-    Optional<String> reasonToHoldDelete(ResourceKey key) {
+    Optional<String> reasonToHoldDelete(ResourceKey key, Set<DependencyHold> namespaceHolds) {
         if (isDerived(key) || isProtected(key, context)) {
             return Optional.empty();
         }
@@ -78,7 +73,7 @@ final class SuspensionRule {
                 .or(() -> blockedMove(key))
                 .or(() ->
                         DEPENDENCY_TYPES.contains(key.type())
-                                        && namespacesWithHeldCopies.get().contains(key.namespace())
+                                        && namespaceHolds.contains(DependencyHold.SUSPENDED)
                                 ? Optional.of(
                                         "is kept while a suspended object of its namespace may use"
                                                 + " it")
@@ -89,8 +84,8 @@ final class SuspensionRule {
      * Returns true if the write starts or stops a protected workload, or restores its {@link
      * GateContainer}.
      */
-    static boolean isFencing(ApplyPlan.Apply apply, ApplyContext context) {
-        if (apply.verb() != ApplyPlan.Verb.APPLY || !isProtected(apply.key(), context)) {
+    static boolean isFencing(CopyPlan.Apply apply, ApplyContext context) {
+        if (apply.verb() != CopyPlan.Verb.APPLY || !isProtected(apply.key(), context)) {
             return false;
         }
         return apply.cached()
@@ -122,10 +117,10 @@ final class SuspensionRule {
 
     private boolean servesProtectedWorkload(ResourceKey key) {
         if (key.type().equals(ResourceType.NAMESPACES)) {
-            return context.desiredState().byKey().values().stream()
-                    .anyMatch(desired ->
-                            desired.isProtected()
-                                    && desired.key().namespace().name().equals(key.name()));
+            return ResourceRanges.inNamespace(
+                            context.desiredState().byKey().keySet(), Namespace.of(key.name()))
+                    .stream()
+                    .anyMatch(object -> isProtected(object, context));
         }
         return controls.usesOf(key).stream().anyMatch(use -> isProtected(use.workload(), context));
     }
@@ -186,11 +181,12 @@ final class SuspensionRule {
                 .map(target -> "stays while " + target + ", where it moves to, is suspended");
     }
 
-    private Set<Namespace> findNamespacesWithHeldCopies() {
-        return context.liveObjects().keySet().stream()
-                .filter(key -> !DEPENDENCY_TYPES.contains(key.type()) && !isDerived(key))
-                .filter(key -> ownSuspension(key).or(() -> blockedMove(key)).isPresent())
-                .map(ResourceKey::namespace)
-                .collect(Collectors.toSet());
+    /**
+     * Returns true if a copy is held as it is, so that the dependencies of its namespace must stay.
+     */
+    boolean holdsDependencies(ResourceKey key) {
+        return !DEPENDENCY_TYPES.contains(key.type())
+                && !isDerived(key)
+                && ownSuspension(key).or(() -> blockedMove(key)).isPresent();
     }
 }

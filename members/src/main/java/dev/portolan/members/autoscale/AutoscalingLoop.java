@@ -96,7 +96,8 @@ public final class AutoscalingLoop implements Reconciler<ResourceKey> {
 
     @Override
     public ReconcileResult reconcile(ResourceKey allAutoscalers) throws InterruptedException {
-        new AutoscalingPass(ports, reconcilers, skipped).run(term, period);
-        return ReconcileResult.after(period);
+        return ReconcileResult.write(
+                        new AutoscalingPass(ports, reconcilers, skipped).run(term, period))
+                .againAfter(period);
     }
 }

@@ -2,7 +2,6 @@ package dev.portolan.members.autoscale;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.members.report.MemberStatusReporter;
 import dev.portolan.model.autoscale.Autoscaler;
 import dev.portolan.model.autoscale.ScaleClient;
 import dev.portolan.model.autoscale.ScaleTarget;
@@ -15,9 +14,6 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -37,7 +33,6 @@ import java.util.stream.Stream;
  * autoscaler, and writes the changed statuses in batches. Each namespace has a thread of its own.
  */
 final class AutoscalingPass {
-    private static final Logger LOG = LoggerFactory.getLogger(AutoscalingPass.class);
 
     /** Bounds the message of an ambiguous target. */
     private static final int MAX_NAMED_RIVALS = 5;
@@ -63,7 +58,8 @@ final class AutoscalingPass {
     /**
      * @param period the time after the usage is read in which the pass may start to change counts
      */
-    void run(Term term, Duration period) throws InterruptedException {
+    /** Returns the writes of the statuses. */
+    List<Write> run(Term term, Duration period) throws InterruptedException {
         List<StoredObject> autoscalers = list(ResourceType.AUTOSCALERS);
         reconcilers
                 .keySet()
@@ -75,7 +71,7 @@ final class AutoscalingPass {
                 Stream.concat(list(ResourceType.SCALING_SCHEDULES).stream(), autoscalers.stream())
                         .collect(Collectors.groupingBy(object -> object.key().namespace()));
         if (byNamespace.isEmpty()) {
-            return;
+            return List.of();
         }
         FleetUsage fleet =
                 FleetUsage.read(
@@ -91,17 +87,7 @@ final class AutoscalingPass {
                             executor.execute(
                                     () -> reconcileNamespace(objects, fleet, writer, now)));
         }
-        if (writer.isLeader()) {
-            // A status that has a conflict is computed again in the next pass.
-            var _ =
-                    MemberStatusReporter.writeAll(
-                            List.copyOf(statuses),
-                            ports.store()::write,
-                            (key, _) ->
-                                    LOG.warn(
-                                            "event=autoscaler-status-too-large object=\"{}\"",
-                                            key));
-        }
+        return writer.isLeader() ? List.copyOf(statuses) : List.of();
     }
 
     private List<StoredObject> list(ResourceType type) {

@@ -1,5 +1,6 @@
 package dev.portolan.members.connect;
 
+import dev.portolan.controller.Listeners;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ConnectionMode;
@@ -15,6 +16,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WatchEvent;
 
 import io.fabric8.kubernetes.client.KubernetesClientException;
 
@@ -31,6 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The connections to all member clusters. A connection is reopened when the endpoint or credentials
@@ -45,6 +48,11 @@ public final class MemberConnectionRegistry implements MemberPort, AutoCloseable
     private final MembersOptions options;
     private final ConcurrentSkipListMap<ClusterName, Entry> entries = new ConcurrentSkipListMap<>();
     private final Map<ClusterName, StreamingClient> streamingClients = new ConcurrentHashMap<>();
+
+    private final Listeners<ClusterName> opened = new Listeners<>();
+
+    /** The Secrets that the members named at the last refresh. */
+    private volatile Set<ResourceKey> secrets = Set.of();
 
     /** Creates a registry that is empty until the first {@link #refresh}. */
     public MemberConnectionRegistry(
@@ -97,7 +105,8 @@ public final class MemberConnectionRegistry implements MemberPort, AutoCloseable
         for (StoredObject object :
                 store.list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, ReadConsistency.LOCAL)
                         .items()) {
-            parseName(object).ifPresent(name -> storedMembers.put(name, object));
+            ClusterName.tryParse(object.key().name())
+                    .ifPresent(name -> storedMembers.put(name, object));
         }
         for (ClusterName member : new TreeSet<>(entries.keySet())) {
             if (!storedMembers.containsKey(member)) {
@@ -105,11 +114,34 @@ public final class MemberConnectionRegistry implements MemberPort, AutoCloseable
                 close(member, entries.remove(member));
             }
         }
+        secrets =
+                storedMembers.values().stream()
+                        .flatMap(member -> secretKey(member.content()).stream())
+                        .collect(Collectors.toSet());
         storedMembers.forEach((name, object) -> refresh(name, object.content(), beforeClose));
     }
 
+    /** Returns true if a change in the store calls for a {@link #refresh}. */
+    public boolean isAffectedBy(WatchEvent event) {
+        StoredObject object = event.object();
+        if (!object.key().type().equals(ResourceType.MEMBER_CLUSTERS)) {
+            return secrets.contains(object.key());
+        }
+        return event.type() != WatchEvent.Type.MODIFIED
+                || event.previous()
+                        .filter(before ->
+                                before.content().at("spec").equals(object.content().at("spec")))
+                        .isEmpty();
+    }
+
+    /** Sends a listener the name of each member whose entry is new or replaced. */
+    public ResourceStore.Subscription subscribe(Consumer<ClusterName> listener) {
+        return opened.add(listener);
+    }
+
     private void refresh(ClusterName name, Document object, Consumer<ClusterName> beforeClose) {
-        Optional<StoredObject> secret = credentialsSecret(object);
+        Optional<StoredObject> secret =
+                secretKey(object).flatMap(key -> store.get(key, ReadConsistency.LOCAL));
         ConnectionFingerprint fingerprint =
                 ConnectionFingerprint.of(object, secret.map(StoredObject::content));
         Entry existing = entries.get(name);
@@ -119,6 +151,7 @@ public final class MemberConnectionRegistry implements MemberPort, AutoCloseable
             }
             close(name, existing);
             entries.put(name, open(name, object, secret, fingerprint));
+            opened.publish(name);
         }
     }
 
@@ -191,23 +224,13 @@ public final class MemberConnectionRegistry implements MemberPort, AutoCloseable
         return new Unusable(Reason.CredentialsInvalid, message, fingerprint);
     }
 
-    private Optional<StoredObject> credentialsSecret(Document object) {
-        String secretName = object.text("spec", "credentialsRef", "name");
-        if (secretName.isEmpty()) {
-            return Optional.empty();
-        }
-        Namespace namespace = Namespace.of(object.text("spec", "credentialsRef", "namespace"));
-        return store.get(
-                new ResourceKey(ResourceType.SECRETS, namespace, secretName),
-                ReadConsistency.LOCAL);
-    }
-
-    private static Optional<ClusterName> parseName(StoredObject object) {
-        try {
-            return Optional.of(new ClusterName(object.key().name()));
-        } catch (IllegalArgumentException e) {
-            return Optional.empty(); // admission rejects such names, so this is not a valid member
-        }
+    private static Optional<ResourceKey> secretKey(Document member) {
+        return member.optionalText("spec", "credentialsRef", "name")
+                .map(name ->
+                        new ResourceKey(
+                                ResourceType.SECRETS,
+                                Namespace.of(member.text("spec", "credentialsRef", "namespace")),
+                                name));
     }
 
     private void close(ClusterName name, @org.jspecify.annotations.Nullable Entry entry) {

@@ -35,7 +35,7 @@ public final class ExportConditions {
         EXTERNAL_NAME,
         EXPORTABLE;
 
-        static ServiceState of(MemberService.Spec report) {
+        public static ServiceState of(MemberService.Spec report) {
             if (report.externalName()) {
                 return EXTERNAL_NAME;
             }

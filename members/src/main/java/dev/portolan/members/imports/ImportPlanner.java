@@ -1,15 +1,18 @@
 package dev.portolan.members.imports;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Maps;
 
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.collection.PersistentSet;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceRanges;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.ServiceRef;
 
@@ -41,7 +44,7 @@ public final class ImportPlanner {
 
     private final long maxBytesPerNamespace;
     private final Consumer<Namespace> onFrozen;
-    private Set<Namespace> frozenNamespaces = Set.of();
+    private final Set<Namespace> frozenNamespaces = new HashSet<>();
 
     /**
      * Creates the planner of one member.
@@ -70,9 +73,9 @@ public final class ImportPlanner {
             Set<String> apis,
             Map<ResourceKey, Document> liveObjects) {
         public Importer {
-            namespaces = Set.copyOf(namespaces);
+            namespaces = PersistentSet.copyOf(namespaces);
             apis = Set.copyOf(apis);
-            liveObjects = ImmutableCopy.of(liveObjects);
+            liveObjects = PersistentMap.copyOf(liveObjects);
         }
 
         /**
@@ -108,6 +111,7 @@ public final class ImportPlanner {
     /**
      * Returns the import objects that the member should have, with federation label and digest.
      *
+     * @param mergedExports all exported services of one or more namespaces
      * @param members all members of the federation
      */
     public Map<ResourceKey, Document> plan(
@@ -134,7 +138,8 @@ public final class ImportPlanner {
                 freeze(namespace, importer, derived);
             }
         }
-        frozenNamespaces = oversized;
+        mergedExports.forEach(service -> frozenNamespaces.remove(service.service().namespace()));
+        frozenNamespaces.addAll(oversized);
         return derived;
     }
 
@@ -145,12 +150,13 @@ public final class ImportPlanner {
     private void freeze(
             Namespace namespace, Importer importer, Map<ResourceKey, Document> derived) {
         derived.keySet().removeIf(key -> key.namespace().equals(namespace));
-        importer.liveObjects()
-                .forEach((key, object) -> {
-                    if (key.namespace().equals(namespace) && ManagedMetadata.isImport(object)) {
-                        derived.put(key, object);
-                    }
-                });
+        derived.putAll(
+                Maps.filterValues(
+                        Maps.toMap(
+                                ResourceRanges.inNamespace(
+                                        importer.liveObjects().keySet(), namespace),
+                                importer.liveObjects()::get),
+                        ManagedMetadata::isImport));
         if (!frozenNamespaces.contains(namespace)) {
             onFrozen.accept(namespace);
         }

@@ -54,7 +54,7 @@ final class BoundClaims {
      * Returns true for a bound claim with lasting data. A claim that a pod owns, such as a generic
      * ephemeral volume, is deleted with the pod.
      */
-    private static boolean holdsData(Document claim) {
+    static boolean holdsData(Document claim) {
         return claim.text("status", "phase").equals("Bound")
                 && !claim.has("metadata", "deletionTimestamp")
                 && claim.items("metadata", "ownerReferences").stream()

@@ -1,5 +1,6 @@
 package dev.portolan.members.observe;
 
+import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -13,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -35,7 +35,7 @@ final class InformerStore implements ItemStore<GenericKubernetesResource> {
     private final Function<GenericKubernetesResource, Optional<Document>> reducer;
     private final BooleanSupplier isListing;
     private final Runnable onChange;
-    private final Map<ResourceKey, Document> objects = new ConcurrentHashMap<>();
+    private volatile PersistentMap<ResourceKey, Document> objects = PersistentMap.empty();
     private volatile boolean overflowed;
 
     // guarded by this
@@ -55,7 +55,7 @@ final class InformerStore implements ItemStore<GenericKubernetesResource> {
         this.isListing = isListing;
     }
 
-    /** Returns a live view. */
+    /** Returns the current version. */
     Map<ResourceKey, Document> objects() {
         return objects;
     }
@@ -143,7 +143,7 @@ final class InformerStore implements ItemStore<GenericKubernetesResource> {
             return;
         }
         switch (budget.tryReplace(key, objects.get(key), object)) {
-            case ACCEPTED -> objects.compute(key, (_, _) -> object);
+            case ACCEPTED -> objects = objects.updated(key, Optional.ofNullable(object));
             case NAMESPACE_FULL -> {}
             case MEMBER_FULL -> overflowed = true;
         }

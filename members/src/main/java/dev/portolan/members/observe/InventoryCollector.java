@@ -3,6 +3,7 @@ package dev.portolan.members.observe;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.model.cluster.MemberStorageClass;
+import dev.portolan.model.cluster.NodePool;
 import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.quantity.ResourceVector;
@@ -10,9 +11,12 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +27,9 @@ import java.util.function.Predicate;
 /**
  * Computes a member cluster's {@link MemberInventory}, its capacity for scheduling, from its nodes,
  * pods and storage classes. An impossible value, such as a negative quantity, quarantines the whole
- * result: the last valid inventory stays in effect. Pure.
+ * result: the last valid inventory stays in effect.
+ *
+ * <p>A changed pod costs the pods of its node, and one sum over all nodes. No I/O; not thread-safe.
  */
 final class InventoryCollector {
     static final ResourceType STORAGE_CAPACITIES =
@@ -34,44 +40,117 @@ final class InventoryCollector {
     /** The capacity assumed for a storage class whose CSI driver publishes none. */
     private static final Bytes UNLIMITED = new Bytes(Long.MAX_VALUE);
 
-    private InventoryCollector() {}
+    private record Load(ResourceVector used, ResourceVector foreign) {}
+
+    private record SchedulableNode(String name, ResourceVector allocatable, int pool) {}
+
+    private record Nodes(List<NodePool> pools, List<SchedulableNode> schedulable) {}
+
+    private final Map<String, Load> loads = new HashMap<>();
+
+    // Each part stays outdated until it has been computed without an error.
+    private final Set<String> outdatedLoads = new HashSet<>();
+    private @Nullable Nodes nodes;
+    private @Nullable MemberInventory inventory;
+
+    /** Notes that an object has changed. */
+    void onChanged(ResourceKey key, Optional<Document> before, Optional<Document> after) {
+        if (key.type().equals(ResourceType.NODES)
+                && !before.map(InventoryCollector::fieldsOf)
+                        .equals(after.map(InventoryCollector::fieldsOf))) {
+            nodes = null;
+            outdatedLoads.add(key.name());
+        } else if (key.type().equals(ResourceType.STORAGE_CLASSES)
+                || key.type().equals(STORAGE_CAPACITIES)) {
+            inventory = null;
+        }
+    }
+
+    /** Returns all that the inventory reads of a node, whose heartbeats change other fields. */
+    private static List<Object> fieldsOf(Document node) {
+        return List.of(
+                node.at("metadata", "labels"),
+                node.at("spec"),
+                node.at("status", "allocatable"),
+                isReady(node));
+    }
+
+    /** Notes that the pods of a node, or their owners, have changed. */
+    void onPodsChanged(String node) {
+        if (!node.isEmpty()) {
+            outdatedLoads.add(node);
+        }
+    }
 
     /**
      * @param isPlaced tests whether a workload belongs to a Placement of this federation; the pods
      *     of other workloads are foreign load
      */
-    static MemberInventory.Validation collect(
+    MemberInventory.Validation collect(
             MemberSnapshot snapshot,
+            PodIndex pods,
             String version,
             Set<String> apis,
             Predicate<ResourceKey> isPlaced) {
         try {
-            PodIndex pods = PodIndex.of(snapshot);
-            Map<String, ResourceVector> usedByNode = new HashMap<>();
-            ResourceVector foreign = ResourceVector.ZERO;
-            for (PodIndex.RunningPod pod : pods.pods()) {
-                ResourceVector requests = effectiveRequests(pod, snapshot);
-                usedByNode.merge(pod.node(), requests, ResourceVector::plus);
-                foreign = isPlaced.test(pod.rootOwner()) ? foreign : foreign.plus(requests);
+            for (String node : List.copyOf(outdatedLoads)) {
+                inventory = null;
+                List<PodIndex.OwnedPod> running = pods.on(node);
+                loads.compute(
+                        node,
+                        (_, _) -> running.isEmpty() ? null : loadOf(running, snapshot, isPlaced));
+                outdatedLoads.remove(node);
             }
-            List<NodePools.Group> pools = NodePools.of(snapshot.all(ResourceType.NODES));
-            List<NodeShape> nodes = schedulableNodes(pools, usedByNode);
-            ResourceVector allocatable =
-                    nodes.stream()
-                            .map(NodeShape::allocatable)
-                            .reduce(ResourceVector.ZERO, ResourceVector::plus);
-            return new MemberInventory.Valid(
-                    new MemberInventory(
-                            version,
-                            apis,
-                            CapacityHistogram.of(nodes),
-                            pools.stream().map(NodePools.Group::pool).toList(),
-                            allocatable,
-                            foreign,
-                            storage(snapshot)));
+            if (inventory == null
+                    || !inventory.kubernetesVersion().equals(version)
+                    || !inventory.apis().equals(apis)) {
+                inventory = sum(snapshot, version, apis);
+            }
+            return new MemberInventory.Valid(inventory);
         } catch (IllegalArgumentException | ArithmeticException e) {
             return new MemberInventory.Quarantined(String.valueOf(e.getMessage()));
         }
+    }
+
+    private static Load loadOf(
+            List<PodIndex.OwnedPod> pods,
+            MemberSnapshot snapshot,
+            Predicate<ResourceKey> isPlaced) {
+        ResourceVector used = ResourceVector.ZERO;
+        ResourceVector foreign = ResourceVector.ZERO;
+        for (PodIndex.OwnedPod pod : pods) {
+            ResourceVector requests = effectiveRequests(pod, snapshot);
+            used = used.plus(requests);
+            foreign = isPlaced.test(pod.rootOwner()) ? foreign : foreign.plus(requests);
+        }
+        return new Load(used, foreign);
+    }
+
+    private MemberInventory sum(MemberSnapshot snapshot, String version, Set<String> apis) {
+        if (nodes == null) {
+            nodes = readNodes(snapshot);
+        }
+        List<NodeShape> shapes = new ArrayList<>();
+        for (SchedulableNode node : nodes.schedulable()) {
+            Load load = loads.get(node.name());
+            ResourceVector free =
+                    load == null ? node.allocatable() : node.allocatable().minus(load.used());
+            shapes.add(
+                    new NodeShape(
+                            node.allocatable(), free.max(ResourceVector.ZERO), 1, node.pool()));
+        }
+        return new MemberInventory(
+                version,
+                apis,
+                CapacityHistogram.of(shapes),
+                nodes.pools(),
+                shapes.stream()
+                        .map(NodeShape::allocatable)
+                        .reduce(ResourceVector.ZERO, ResourceVector::plus),
+                loads.values().stream()
+                        .map(Load::foreign)
+                        .reduce(ResourceVector.ZERO, ResourceVector::plus),
+                storage(snapshot));
     }
 
     /**
@@ -79,12 +158,13 @@ final class InventoryCollector {
      * the scheduler, so it can name nodes and resources that do not exist.
      */
     private static ResourceVector effectiveRequests(
-            PodIndex.RunningPod pod, MemberSnapshot snapshot) {
+            PodIndex.OwnedPod pod, MemberSnapshot snapshot) {
+        ResourceVector requests = PodIndex.requests(pod.pod());
         Optional<Document> node = snapshot.find(ResourceKey.of(ResourceType.NODES, pod.node()));
         if (node.isEmpty()) {
             return ResourceVector.ZERO;
         }
-        ResourceVector requests = pod.requests();
+
         if (requests.extended().isEmpty()) {
             return requests;
         }
@@ -106,25 +186,17 @@ final class InventoryCollector {
         }
     }
 
-    /**
-     * Returns the allocatable and free capacity of each schedulable node, with the index of its
-     * pool.
-     */
-    private static List<NodeShape> schedulableNodes(
-            List<NodePools.Group> pools, Map<String, ResourceVector> usedByNode) {
-        List<NodeShape> nodes = new ArrayList<>();
+    private static Nodes readNodes(MemberSnapshot snapshot) {
+        List<NodePools.Group> pools = NodePools.of(snapshot.all(ResourceType.NODES));
+        List<SchedulableNode> schedulable = new ArrayList<>();
         for (int pool = 0; pool < pools.size(); pool++) {
             for (Document node : pools.get(pool).nodes()) {
                 if (isSchedulable(node)) {
-                    ResourceVector allocatable = allocatableOf(node);
-                    ResourceVector free =
-                            allocatable.minus(
-                                    usedByNode.getOrDefault(node.name(), ResourceVector.ZERO));
-                    nodes.add(new NodeShape(allocatable, free.max(ResourceVector.ZERO), 1, pool));
+                    schedulable.add(new SchedulableNode(node.name(), allocatableOf(node), pool));
                 }
             }
         }
-        return nodes;
+        return new Nodes(pools.stream().map(NodePools.Group::pool).toList(), schedulable);
     }
 
     /** Returns true if a node or pod has the condition {@code Ready=True}. */

@@ -16,8 +16,12 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Reads the {@link MemberFacts} from a member's cached objects: the types that can be watched,
@@ -33,13 +37,43 @@ final class MemberFactsReader {
 
     private MemberFactsReader() {}
 
-    static MemberFacts read(MemberSnapshot snapshot, FederationUid federation) {
+    /**
+     * Returns the facts after a change. Each list is read again only if an object enters it, leaves
+     * it or changes its entry.
+     *
+     * @param changed the keys that differ between the two snapshots
+     */
+    static MemberFacts next(
+            MemberFacts facts,
+            MemberSnapshot before,
+            MemberSnapshot after,
+            Set<ResourceKey> changed,
+            FederationUid federation) {
+        BiPredicate<Predicate<ResourceType>, Function<Document, ?>> differs =
+                (types, entry) ->
+                        changed.stream()
+                                .filter(key -> types.test(key.type()))
+                                .anyMatch(key ->
+                                        !before.find(key)
+                                                .map(entry)
+                                                .equals(after.find(key).map(entry)));
         return new MemberFacts(
-                snapshot.objects().keySet(),
-                snapshot.unwatchableTypes(),
-                autoscalers(snapshot),
-                adoptable(snapshot, federation),
-                BoundClaims.byNamespace(snapshot.all(ResourceType.VOLUME_CLAIMS)));
+                after.objects().keySet(),
+                after.unwatchableTypes(),
+                differs.test(
+                                ResourceType.AUTOSCALERS::equals,
+                                autoscaler -> autoscaler.at("spec", "scaleTargetRef"))
+                        ? autoscalers(after)
+                        : facts.autoscalers(),
+                differs.test(
+                                MemberFactsReader::isAdoptable,
+                                object ->
+                                        isAdoptable(object, federation) ? replicasOf(object) : null)
+                        ? adoptable(after, federation)
+                        : facts.adoptable(),
+                differs.test(ResourceType.VOLUME_CLAIMS::equals, BoundClaims::holdsData)
+                        ? BoundClaims.byNamespace(after.all(ResourceType.VOLUME_CLAIMS))
+                        : facts.volumeClaims());
     }
 
     private static Map<ResourceKey, String> autoscalers(MemberSnapshot snapshot) {
@@ -63,20 +97,30 @@ final class MemberFactsReader {
             MemberSnapshot snapshot, FederationUid federation) {
         TreeMap<String, Integer> replicas = new TreeMap<>();
         snapshot.objects().keySet().stream()
-                .filter(type ->
-                        DesiredObject.isWorkload(type) || type.equals(ResourceType.CRON_JOBS))
+                .filter(MemberFactsReader::isAdoptable)
                 .flatMap(type -> snapshot.all(type).stream())
-                .filter(object ->
-                        ManagedMetadata.isAdoptable(object, federation)
-                                && !object.has("metadata", "ownerReferences"))
+                .filter(object -> isAdoptable(object, federation))
                 .forEach(object ->
                         replicas.put(
                                 WorkloadAdoption.id(
                                         object.namespace(), object.kind(), object.name()),
-                                object.at("spec", "replicas").asInt(1)));
+                                replicasOf(object)));
         while (replicas.size() > MAX_ADOPTABLE) {
             replicas.pollLastEntry();
         }
         return replicas;
+    }
+
+    private static boolean isAdoptable(ResourceType type) {
+        return DesiredObject.isWorkload(type) || type.equals(ResourceType.CRON_JOBS);
+    }
+
+    private static boolean isAdoptable(Document object, FederationUid federation) {
+        return ManagedMetadata.isAdoptable(object, federation)
+                && !object.has("metadata", "ownerReferences");
+    }
+
+    private static int replicasOf(Document object) {
+        return object.at("spec", "replicas").asInt(1);
     }
 }

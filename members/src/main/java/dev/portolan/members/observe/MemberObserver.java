@@ -6,7 +6,6 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.members.apply.DesiredState;
 import dev.portolan.members.connect.ApiCatalog;
-import dev.portolan.members.connect.LoopSignal;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.observe.MemberWatches.SyncRequirement;
 import dev.portolan.model.cluster.Gateway;
@@ -14,11 +13,14 @@ import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.ServiceRef;
 
+import org.jspecify.annotations.Nullable;
+
+import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,16 +65,22 @@ public final class MemberObserver implements AutoCloseable {
     private final ReadinessProbation probation;
 
     private final InstantSource clock;
-    private final LoopSignal changeSignal = new LoopSignal();
+    private final Runnable onChange;
 
     private volatile boolean connected;
     private volatile boolean current;
     private volatile String version = "";
     private ApiCatalog discovered = ApiCatalog.EMPTY;
 
+    /** Absent if the next observation must start from nothing. Guarded by this. */
+    private @Nullable MemberViewBuilder builder;
+
+    private volatile Map<ResourceKey, List<Document>> podsByWorkload = Map.of();
+
     /**
      * @param warnings receives a reason and a message, for an invalid inventory or a truncated
      *     namespace
+     * @param onChange called when {@link #observe} should run again; must not block
      */
     public MemberObserver(
             MemberConnection connection,
@@ -80,7 +88,9 @@ public final class MemberObserver implements AutoCloseable {
             FederationUid federation,
             MembersOptions options,
             InstantSource clock,
-            BiConsumer<String, String> warnings) {
+            BiConsumer<String, String> warnings,
+            Runnable onChange) {
+        this.onChange = onChange;
         this.connection = connection;
         this.statusCache = statusCache;
         this.federation = federation;
@@ -88,11 +98,6 @@ public final class MemberObserver implements AutoCloseable {
         this.clock = clock;
         this.probation = new ReadinessProbation(options.probationPeriod());
         this.watches = new MemberWatches(connection, statusCache.cacheUsage());
-    }
-
-    /** Returns the signal that the watches raise when {@link #observe} should run again. */
-    public LoopSignal changeSignal() {
-        return changeSignal;
     }
 
     /**
@@ -110,7 +115,7 @@ public final class MemberObserver implements AutoCloseable {
             version = serverVersion;
             discovered = catalog;
             watches.dropUnserved();
-            changeSignal.raise();
+            onChange.run();
         }
     }
 
@@ -131,9 +136,10 @@ public final class MemberObserver implements AutoCloseable {
                 ResourceType.EVENTS,
                 ResourceWatch.Scope.withField("reason", PodRefusals.FAILED_CREATE),
                 SyncRequirement.OPTIONAL);
+        boolean isNew = !connected;
         connected = true;
-        if (probation.isDueToEnd(clock.instant())) {
-            changeSignal.raise();
+        if (isNew || probation.isDueToEnd(clock.instant())) {
+            onChange.run();
         }
     }
 
@@ -143,6 +149,7 @@ public final class MemberObserver implements AutoCloseable {
                 current ? Optional.of(watches.all(ResourceType.PODS)) : Optional.empty());
         connected = false;
         current = false;
+        builder = null;
         watches.close();
     }
 
@@ -174,7 +181,7 @@ public final class MemberObserver implements AutoCloseable {
                 type,
                 scope.withReducer(object -> CachedFields.reduce(type, object, federation)),
                 requirement,
-                changeSignal::raise);
+                onChange);
     }
 
     /**
@@ -250,23 +257,27 @@ public final class MemberObserver implements AutoCloseable {
         if (!snapshot.synced()) {
             return false;
         }
-        probation.recordObservation(snapshot.all(ResourceType.PODS), clock.instant());
+        Instant now = clock.instant();
+        MemberViewBuilder views =
+                builder == null || probation.isDueToEnd(now)
+                        ? new MemberViewBuilder(
+                                connection.member(), federation, probation::readyLimit)
+                        : builder;
+        builder = null; // A builder that throws is not used again.
+        probation.recordObservation(snapshot.all(ResourceType.PODS), now);
+        MemberView.Observation observation =
+                views.next(
+                        new MemberViewBuilder.Input(
+                                snapshot,
+                                context.desiredState(),
+                                context.exports(),
+                                context.gateway(),
+                                version,
+                                connection.catalog().kinds()));
+        builder = views;
+        podsByWorkload = views.podsByWorkload();
         String previousReason = statusCache.view(connection.member()).quarantineReason();
-        statusCache.update(
-                connection.member(),
-                view ->
-                        MemberViewBuilder.build(
-                                view,
-                                new MemberViewBuilder.Input(
-                                        connection.member(),
-                                        snapshot,
-                                        context.desiredState(),
-                                        context.exports(),
-                                        context.gateway(),
-                                        federation,
-                                        version,
-                                        connection.catalog().kinds(),
-                                        probation::readyLimit)));
+        statusCache.update(connection.member(), view -> view.withObservation(observation));
         current = true;
         String quarantineReason = statusCache.view(connection.member()).quarantineReason();
         if (!quarantineReason.isEmpty() && !quarantineReason.equals(previousReason)) {
@@ -277,23 +288,19 @@ public final class MemberObserver implements AutoCloseable {
         return true;
     }
 
-    /** Returns the member's ClusterProperties from the informer cache. */
-    public Collection<Document> clusterProperties() {
-        return watches.all(ResourceType.CLUSTER_PROPERTIES);
+    /** Returns true if an object is in the informer caches, whether or not it has been observed. */
+    public boolean has(ResourceKey key) {
+        return watches.contains(key);
     }
 
     /** Returns the member's workloads; empty unless it is Ready and its caches are in sync. */
     public Optional<MemberWorkloads> workloads() {
         MemberView view = statusCache.view(connection.member());
-        MemberSnapshot snapshot = watches.snapshot();
-        return current && view.isReady() && snapshot.objects().containsKey(ResourceType.PODS)
-                ? Optional.of(new MemberWorkloads(view, PodIndex.byWorkload(snapshot)))
+        return current
+                        && view.isReady()
+                        && watches.snapshot().objects().containsKey(ResourceType.PODS)
+                ? Optional.of(new MemberWorkloads(view, podsByWorkload))
                 : Optional.empty();
-    }
-
-    /** Returns the member's ServiceExports from the informer cache. */
-    public Collection<Document> exports() {
-        return watches.all(ResourceType.SERVICE_EXPORTS);
     }
 
     @Override

@@ -1,86 +1,67 @@
 package dev.portolan.members.observe;
 
+import com.google.common.collect.Sets;
+
+import dev.portolan.controller.Listeners;
 import dev.portolan.members.ManagedMetadata;
-import dev.portolan.members.apply.ControlFinding;
 import dev.portolan.members.apply.MemberReplicaCounts;
-import dev.portolan.members.connect.ChangedKeys;
 import dev.portolan.members.connect.MemberConnectionRegistry;
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.resource.ImmutableCopy;
+import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
 
-import org.jspecify.annotations.Nullable;
-
-import java.util.HashMap;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * The leader's in-memory cache of the latest {@link MemberView} of every member cluster. The probe,
- * observe and apply loops update it, and status reports are built from it. Thread-safe; views are
- * immutable.
+ * The leader's in-memory cache of the latest {@link MemberView} of every member cluster. An update
+ * costs what it changes. Thread-safe; views are immutable.
  */
 public final class MemberStatusCache {
-    private final ConcurrentSkipListMap<ClusterName, MemberView> views =
-            new ConcurrentSkipListMap<>();
-    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+    private final Listeners<ViewChange> listeners = new Listeners<>();
     private final FleetCacheUsage cacheUsage = new FleetCacheUsage();
 
-    // The replica counts of workloads, indexed by member and by workload; guarded by this.
-    private final Map<ClusterName, Map<ResourceKey, MemberReplicaCounts>> countsByMember =
-            new HashMap<>();
-    private final Map<ResourceKey, Map<ClusterName, MemberReplicaCounts>> countsByWorkload =
-            new HashMap<>();
-    private @Nullable Map<ResourceKey, Map<ClusterName, MemberReplicaCounts>> countsSnapshot;
+    // Written under the lock of this.
+    private volatile PersistentMap<ClusterName, MemberView> views = PersistentMap.empty();
+    private volatile PersistentMap<ResourceKey, Map<ClusterName, MemberReplicaCounts>> counts =
+            PersistentMap.empty();
 
-    /** Receives each change of a view, on the thread that made it. Must not block. */
-    public interface Listener {
-        /**
-         * @param changedWorkloads the workloads whose entry in {@link #replicaCounts} has changed
-         */
-        void viewChanged(ClusterName member, Set<ResourceKey> changedWorkloads);
-    }
-
-    public void addListener(Listener listener) {
-        listeners.add(listener);
+    /** Sends every change to a listener, in order, after one for each current view. */
+    public synchronized ResourceStore.Subscription subscribe(Consumer<ViewChange> listener) {
+        views.forEach((member, view) ->
+                listener.accept(
+                        new ViewChange(
+                                MemberView.unknown(member),
+                                view,
+                                false,
+                                changedObjects(MemberView.unknown(member), view),
+                                Set.of())));
+        return listeners.add(listener);
     }
 
     FleetCacheUsage cacheUsage() {
         return cacheUsage;
     }
 
-    void update(ClusterName member, UnaryOperator<MemberView> change) {
-        while (true) {
-            MemberView before = views.computeIfAbsent(member, MemberView::unknown);
-            MemberView after = change.apply(before); // can be slow, so it runs outside the lock
-            if (before.equals(after) || replace(before, after)) {
-                return;
-            }
+    /** Changes a member's view, and adds the member if it is new. */
+    synchronized void update(ClusterName member, UnaryOperator<MemberView> change) {
+        put(change.apply(view(member)));
+    }
+
+    /** Changes a member's view, unless the member has left. */
+    public synchronized void updateIfPresent(ClusterName member, UnaryOperator<MemberView> change) {
+        views.find(member).map(change).ifPresent(this::put);
+    }
+
+    public synchronized void put(MemberView view) {
+        if (!view.equals(views.get(view.member()))) {
+            replace(view, false);
         }
-    }
-
-    private synchronized boolean replace(MemberView before, MemberView after) {
-        boolean replaced = views.replace(before.member(), before, after);
-        if (replaced) {
-            publish(before.member());
-        }
-        return replaced;
-    }
-
-    /** Replaces the reasons why objects are waiting or have failed in a member. */
-    public void setProblems(ClusterName member, Map<ResourceKey, String> problems) {
-        update(member, view -> view.withProblems(problems));
-    }
-
-    /** Replaces the writes to a member that the propagation controls prevent. */
-    public void setFindings(ClusterName member, Map<ResourceKey, ControlFinding> findings) {
-        update(member, view -> view.withFindings(findings));
     }
 
     /** Marks a member as not Ready because no connection to it can be opened. */
@@ -96,46 +77,73 @@ public final class MemberStatusCache {
 
     /** Removes a member that has left the federation. */
     public synchronized void remove(ClusterName member) {
-        views.remove(member);
-        publish(member);
+        if (views.containsKey(member)) {
+            replace(MemberView.unknown(member), true);
+        }
     }
 
     public MemberView view(ClusterName member) {
-        return views.getOrDefault(member, MemberView.unknown(member));
+        return views.find(member).orElseGet(() -> MemberView.unknown(member));
     }
 
+    /** Returns the views in the order of the members' names. The result is immutable. */
     public Map<ClusterName, MemberView> all() {
-        return new TreeMap<>(views);
+        return views;
     }
 
     /**
-     * Returns an immutable snapshot of each workload's replica counts in the Ready members. It is
-     * at least as recent as any view read earlier.
+     * Returns each workload's replica counts in the Ready members. The result is immutable, and at
+     * least as recent as any view read earlier.
      */
-    public synchronized Map<ResourceKey, Map<ClusterName, MemberReplicaCounts>> replicaCounts() {
-        if (countsSnapshot == null) {
-            countsSnapshot = ImmutableCopy.of(countsByWorkload);
+    public Map<ResourceKey, Map<ClusterName, MemberReplicaCounts>> replicaCounts() {
+        return counts;
+    }
+
+    private void replace(MemberView after, boolean isRemoval) {
+        ClusterName member = after.member();
+        MemberView before = view(member);
+        Set<ResourceKey> objects = changedObjects(before, after);
+        Set<ResourceKey> recounted = new HashSet<>();
+        PersistentMap<ResourceKey, Map<ClusterName, MemberReplicaCounts>> newCounts = counts;
+        for (ResourceKey key :
+                before.isReady() == after.isReady()
+                        ? objects
+                        : Sets.union(objects, after.workloads().keySet())) {
+            Optional<MemberReplicaCounts> own = replicaCountsIn(after, key);
+            var all = PersistentMap.copyOf(newCounts.getOrDefault(key, Map.of()));
+            if (!own.equals(all.find(member))) {
+                newCounts =
+                        newCounts.updated(
+                                key,
+                                Optional.<Map<ClusterName, MemberReplicaCounts>>of(
+                                                all.updated(member, own))
+                                        .filter(rest -> !rest.isEmpty()));
+                recounted.add(key);
+            }
         }
-        return countsSnapshot;
+        counts = newCounts;
+        views = isRemoval ? views.without(member) : views.with(member, after);
+        listeners.publish(new ViewChange(before, after, isRemoval, objects, recounted));
     }
 
-    private void publish(ClusterName member) {
-        Set<ResourceKey> changedWorkloads = reindex(member);
-        listeners.forEach(listener -> listener.viewChanged(member, changedWorkloads));
-    }
-
-    private Set<ResourceKey> reindex(ClusterName member) {
-        Map<ResourceKey, MemberReplicaCounts> current = replicaCountsIn(view(member));
+    private static Set<ResourceKey> changedObjects(MemberView before, MemberView after) {
         Set<ResourceKey> changed =
-                ChangedKeys.between(countsByMember.getOrDefault(member, Map.of()), current);
-        countsByMember.compute(member, (_, _) -> current.isEmpty() ? null : current);
-        for (ResourceKey key : changed) {
-            var counts = new HashMap<>(countsByWorkload.getOrDefault(key, Map.of()));
-            counts.compute(member, (_, _) -> current.get(key));
-            countsByWorkload.compute(key, (_, _) -> counts.isEmpty() ? null : Map.copyOf(counts));
-            countsSnapshot = null;
-        }
+                new HashSet<>(PersistentMap.changedKeys(before.workloads(), after.workloads()));
+        changed.addAll(PersistentMap.changedKeys(before.managedObjects(), after.managedObjects()));
+        changed.addAll(
+                PersistentMap.changedKeys(
+                        before.facts().autoscalers(), after.facts().autoscalers()));
         return changed;
+    }
+
+    private static Optional<MemberReplicaCounts> replicaCountsIn(MemberView view, ResourceKey key) {
+        return Optional.ofNullable(view.workloads().get(key))
+                .filter(report -> view.isReady() && report.runsPods())
+                .map(WorkloadReport::replicaCounts)
+                .map(found ->
+                        view.facts().autoscalers().containsKey(key)
+                                ? found.adjustedForAutoscaler(appliedShare(view, key))
+                                : found);
     }
 
     /**
@@ -146,21 +154,5 @@ public final class MemberStatusCache {
         return Optional.ofNullable(view.managedObjects().get(key))
                 .flatMap(ManagedMetadata::share)
                 .orElse(0);
-    }
-
-    private static Map<ResourceKey, MemberReplicaCounts> replicaCountsIn(MemberView view) {
-        Map<ResourceKey, MemberReplicaCounts> counts = new HashMap<>();
-        view.workloads()
-                .forEach((key, report) -> {
-                    if (view.isReady() && report.runsPods()) {
-                        counts.put(
-                                key,
-                                view.facts().autoscalers().containsKey(key)
-                                        ? report.replicaCounts()
-                                                .adjustedForAutoscaler(appliedShare(view, key))
-                                        : report.replicaCounts());
-                    }
-                });
-        return counts;
     }
 }

@@ -4,8 +4,9 @@ import dev.portolan.members.agent.AgentReport;
 import dev.portolan.members.apply.ControlFinding;
 import dev.portolan.members.apply.MemberFacts;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.collection.PersistentSet;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.service.MemberService;
@@ -17,17 +18,19 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The leader's current knowledge of one member cluster. The probe, observe and apply loops each
- * contribute a part. Immutable.
+ * The leader's current knowledge of one member cluster. The prober and the controllers of
+ * observation and propagation each contribute a part. Immutable.
  *
  * @param inventory the latest valid inventory
  * @param quarantineReason the reason why the latest inventory was rejected; empty if it was valid
  * @param agentReport the agent's latest latency and reachability measurements
  * @param observed whether the member's objects have been read since this node became the leader
  * @param managedObjects the member's objects that this federation manages
+ * @param localObjects its ServiceExports and ClusterProperties, whoever wrote them
+ * @param derivedObjects the objects that Portolan generates for it; empty until this leader has
  * @param problems the reason for each object whose write failed or is deferred
- * @param findings the writes that the propagation controls prevent; empty until this leader has
- *     planned for the member
+ * @param findings the writes that the propagation controls prevent
+ * @param planned whether this leader has planned all objects of the member once
  */
 public record MemberView(
         ClusterName member,
@@ -39,18 +42,33 @@ public record MemberView(
         Set<Namespace> namespaces,
         Map<ResourceKey, WorkloadReport> workloads,
         Map<ResourceKey, Document> managedObjects,
+        Map<ResourceKey, Document> localObjects,
+        Optional<Map<ResourceKey, Document>> derivedObjects,
         Map<ServiceRef, MemberService> services,
         Map<ResourceKey, String> problems,
         MemberFacts facts,
-        Optional<Map<ResourceKey, ControlFinding>> findings) {
-
+        Map<ResourceKey, ControlFinding> findings,
+        boolean planned) {
     public MemberView {
-        namespaces = Set.copyOf(namespaces);
-        workloads = ImmutableCopy.of(workloads);
-        managedObjects = ImmutableCopy.of(managedObjects);
-        services = ImmutableCopy.of(services);
-        problems = ImmutableCopy.of(problems);
+        namespaces = PersistentSet.copyOf(namespaces);
+        workloads = PersistentMap.copyOf(workloads);
+        managedObjects = PersistentMap.copyOf(managedObjects);
+        localObjects = PersistentMap.copyOf(localObjects);
+        derivedObjects = derivedObjects.map(PersistentMap::copyOf);
+        services = PersistentMap.copyOf(services);
+        problems = PersistentMap.copyOf(problems);
+        findings = PersistentMap.copyOf(findings);
     }
+
+    /** The part of a view that comes from the member's objects. */
+    record Observation(
+            MemberInventory.Validation inventory,
+            Set<Namespace> namespaces,
+            Map<ResourceKey, WorkloadReport> workloads,
+            Map<ResourceKey, Document> managedObjects,
+            Map<ResourceKey, Document> localObjects,
+            Map<ServiceRef, MemberService> services,
+            MemberFacts facts) {}
 
     /**
      * The result of probing the member.
@@ -105,9 +123,12 @@ public record MemberView(
                 Map.of(),
                 Map.of(),
                 Map.of(),
+                Optional.empty(),
+                Map.of(),
                 Map.of(),
                 MemberFacts.NONE,
-                Optional.empty());
+                Map.of(),
+                false);
     }
 
     public boolean isReady() {
@@ -129,35 +150,39 @@ public record MemberView(
         return with(builder -> builder.agentReport = newReport);
     }
 
-    MemberView withProblems(Map<ResourceKey, String> newProblems) {
-        return with(builder -> builder.problems = newProblems);
-    }
-
-    MemberView withFindings(Map<ResourceKey, ControlFinding> newFindings) {
-        return with(builder -> builder.findings = Optional.of(ImmutableCopy.of(newFindings)));
-    }
-
-    MemberView withFacts(MemberFacts newFacts) {
-        return with(builder -> builder.facts = newFacts);
-    }
-
-    MemberView withObservation(
-            MemberInventory.Validation validation,
-            Set<Namespace> newNamespaces,
-            Map<ResourceKey, WorkloadReport> newWorkloads,
-            Map<ResourceKey, Document> newManagedObjects,
-            Map<ServiceRef, MemberService> newServices) {
+    /** Returns the view with the outcome of one object's plan. */
+    public MemberView withOutcome(
+            ResourceKey key, Optional<String> problem, Optional<ControlFinding> finding) {
         return with(builder -> {
-            if (validation instanceof MemberInventory.Valid(MemberInventory valid)) {
+            builder.problems = PersistentMap.copyOf(problems).updated(key, problem);
+            builder.findings = PersistentMap.copyOf(findings).updated(key, finding);
+        });
+    }
+
+    public MemberView asPlanned() {
+        return with(builder -> builder.planned = true);
+    }
+
+    public MemberView withDerivedObjects(Map<ResourceKey, Document> objects) {
+        return with(builder -> builder.derivedObjects = Optional.of(objects));
+    }
+
+    MemberView withObservation(Observation observation) {
+        return with(builder -> {
+            if (observation.inventory() instanceof MemberInventory.Valid(MemberInventory valid)) {
                 builder.inventory = Optional.of(valid);
             }
             builder.quarantineReason =
-                    validation instanceof MemberInventory.Quarantined(String reason) ? reason : "";
+                    observation.inventory() instanceof MemberInventory.Quarantined(String reason)
+                            ? reason
+                            : "";
             builder.observed = true;
-            builder.namespaces = newNamespaces;
-            builder.workloads = newWorkloads;
-            builder.managedObjects = newManagedObjects;
-            builder.services = newServices;
+            builder.namespaces = observation.namespaces();
+            builder.workloads = observation.workloads();
+            builder.managedObjects = observation.managedObjects();
+            builder.localObjects = observation.localObjects();
+            builder.services = observation.services();
+            builder.facts = observation.facts();
         });
     }
 
@@ -174,10 +199,13 @@ public record MemberView(
                 builder.namespaces,
                 builder.workloads,
                 builder.managedObjects,
+                builder.localObjects,
+                builder.derivedObjects,
                 builder.services,
                 builder.problems,
                 builder.facts,
-                builder.findings);
+                builder.findings,
+                builder.planned);
     }
 
     /** A mutable copy of this view. */
@@ -193,6 +221,9 @@ public record MemberView(
         Map<ServiceRef, MemberService> services = services();
         Map<ResourceKey, String> problems = problems();
         MemberFacts facts = facts();
-        Optional<Map<ResourceKey, ControlFinding>> findings = findings();
+        Map<ResourceKey, ControlFinding> findings = findings();
+        Map<ResourceKey, Document> localObjects = localObjects();
+        Optional<Map<ResourceKey, Document>> derivedObjects = derivedObjects();
+        boolean planned = planned();
     }
 }

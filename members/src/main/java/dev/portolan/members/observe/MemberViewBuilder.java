@@ -1,19 +1,26 @@
 package dev.portolan.members.observe;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+
 import dev.portolan.members.ExportSettings;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.apply.ClaimRetention;
-import dev.portolan.members.apply.ContentPins;
 import dev.portolan.members.apply.DesiredObject;
 import dev.portolan.members.apply.DesiredState;
+import dev.portolan.members.apply.MemberFacts;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Gateway;
+import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.collection.PersistentSet;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.service.MemberService;
 import dev.portolan.model.workload.ServiceRef;
 
 import java.util.HashMap;
@@ -22,89 +29,217 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 
 /**
- * Derives the inventory, workload reports and service reports of a {@link MemberView} from a member
- * cluster's objects. Pure.
+ * Derives the observed part of a {@link MemberView} from successive versions of a member cluster's
+ * objects. It derives again only what the changed objects affect. No I/O; not thread-safe.
  */
 final class MemberViewBuilder {
-    private MemberViewBuilder() {}
-
     /**
      * @param exports the federation-wide service exports
      * @param version the Kubernetes version from {@code /version}
-     * @param readyLimit gives the maximum number of a workload's pods that a move may count as
-     *     ready
      */
     record Input(
-            ClusterName member,
             MemberSnapshot snapshot,
             DesiredState desiredState,
             Map<ServiceRef, ExportSettings> exports,
             Optional<Gateway> gateway,
-            FederationUid federation,
             String version,
-            Set<String> apis,
-            ToIntFunction<List<Document>> readyLimit) {}
+            Set<String> apis) {}
 
-    /** Returns the view updated from the snapshot. */
-    static MemberView build(MemberView before, Input input) {
-        MemberSnapshot snapshot = input.snapshot();
-        Map<ResourceKey, Document> managedObjects = snapshot.managedObjects(input.federation());
-        MemberInventory.Validation inventory =
-                InventoryCollector.collect(
-                        snapshot,
-                        input.version(),
-                        input.apis(),
-                        rootOwner ->
-                                isPlaced(input.desiredState(), managedObjects, snapshot, rootOwner)
-                                        || isAdoptable(input, rootOwner));
-        Set<Namespace> namespaces = new HashSet<>();
-        snapshot.all(ResourceType.NAMESPACES).stream()
-                .filter(namespace -> !namespace.has("metadata", "deletionTimestamp"))
-                .forEach(namespace -> namespaces.add(Namespace.of(namespace.name())));
-        return before.withObservation(
-                        inventory,
-                        namespaces,
-                        withRefusalsAndReadiness(
-                                workloads(snapshot, managedObjects, input.desiredState()),
-                                managedObjects,
-                                input),
-                        managedObjects,
-                        ServiceReports.of(
-                                input.member(),
-                                snapshot,
-                                input.exports(),
-                                input.gateway(),
-                                input.federation()))
-                .withFacts(MemberFactsReader.read(snapshot, input.federation()));
+    private final ClusterName member;
+    private final FederationUid federation;
+    private final ToIntFunction<List<Document>> readyLimit;
+    private final PodIndex pods = new PodIndex();
+    private final InventoryCollector inventory = new InventoryCollector();
+
+    /** The top-level owners whose pods use capacity outside any Placement. */
+    private final Set<ResourceKey> foreignOwners = new HashSet<>();
+
+    private final SetMultimap<String, ResourceKey> eventsByUid = HashMultimap.create();
+    private final Map<String, ResourceKey> managedByUid = new HashMap<>();
+    private final SetMultimap<ServiceRef, ResourceKey> objectsByService = HashMultimap.create();
+
+    private Input input =
+            new Input(
+                    MemberSnapshot.EMPTY,
+                    DesiredState.EMPTY,
+                    Map.of(),
+                    Optional.empty(),
+                    "",
+                    Set.of());
+    private PersistentSet<Namespace> namespaces = PersistentSet.empty();
+    private PersistentMap<ResourceKey, WorkloadReport> workloads = PersistentMap.empty();
+    private PersistentMap<ResourceKey, Document> managedObjects = PersistentMap.empty();
+    private PersistentMap<ResourceKey, Document> localObjects = PersistentMap.empty();
+    private PersistentMap<ServiceRef, MemberService> services = PersistentMap.empty();
+    private MemberFacts facts = MemberFacts.NONE;
+
+    /**
+     * @param readyLimit gives the maximum number of a workload's pods that a move may count as
+     *     ready. If its answers change, a new builder is needed.
+     */
+    MemberViewBuilder(
+            ClusterName member,
+            FederationUid federation,
+            ToIntFunction<List<Document>> readyLimit) {
+        this.member = member;
+        this.federation = federation;
+        this.readyLimit = readyLimit;
     }
 
     /**
-     * Returns true for a workload that this federation could take over. Its pods do not count as
-     * foreign load (capacity used outside any Placement), because the Placement that adopts them
-     * must be able to reserve their capacity.
+     * Returns the observation of a later version. After an exception, the builder must not be used
+     * again.
      */
-    private static boolean isAdoptable(Input input, ResourceKey rootOwner) {
-        return input.snapshot()
-                .find(rootOwner)
-                .filter(workload -> ManagedMetadata.isAdoptable(workload, input.federation()))
-                .isPresent();
+    MemberView.Observation next(Input next) {
+        Input before = input;
+        input = next;
+        Set<ResourceKey> changed = next.snapshot().changedSince(before.snapshot());
+        Set<ResourceKey> outdated = new HashSet<>(changed);
+        Set<ServiceRef> outdatedServices =
+                new HashSet<>(PersistentMap.changedKeys(before.exports(), next.exports()));
+        changed.forEach(key -> index(key, before.snapshot().find(key), outdated, outdatedServices));
+
+        PodIndex.Affected affected = pods.update(next.snapshot(), changed);
+        affected.nodes().forEach(inventory::onPodsChanged);
+        outdated.addAll(affected.rootOwners());
+        outdated.addAll(
+                PersistentMap.changedKeys(
+                        before.desiredState().byKey(), next.desiredState().byKey()));
+        outdated.forEach(this::updateWorkload);
+
+        if (!before.gateway().equals(next.gateway())) {
+            outdatedServices.addAll(objectsByService.keySet());
+        }
+        outdatedServices.forEach(this::updateService);
+        facts =
+                MemberFactsReader.next(
+                        facts, before.snapshot(), next.snapshot(), changed, federation);
+        return new MemberView.Observation(
+                inventory.collect(
+                        next.snapshot(),
+                        pods,
+                        next.version(),
+                        next.apis(),
+                        owner -> !foreignOwners.contains(owner)),
+                namespaces,
+                workloads,
+                managedObjects,
+                localObjects,
+                services,
+                facts);
+    }
+
+    /**
+     * Returns the pods of the last observation, by their top-level owner. The result is immutable.
+     */
+    Map<ResourceKey, List<Document>> podsByWorkload() {
+        return pods.byWorkload();
+    }
+
+    private void index(
+            ResourceKey key,
+            Optional<Document> before,
+            Set<ResourceKey> outdated,
+            Set<ServiceRef> outdatedServices) {
+        Optional<Document> after = input.snapshot().find(key);
+        inventory.onChanged(key, before, after);
+        managedObjects.find(key).ifPresent(copy -> managedByUid.remove(copy.uid()));
+        managedObjects = managedObjects.updated(key, input.snapshot().findManaged(key, federation));
+        managedObjects.find(key).ifPresent(copy -> managedByUid.put(copy.uid(), key));
+        reindex(
+                        objectsByService,
+                        key,
+                        before,
+                        after,
+                        object -> ServiceReports.readersOf(key, object))
+                .forEach(outdatedServices::add);
+        ResourceType type = key.type();
+        if (type.equals(ResourceType.EVENTS)) {
+            reindex(
+                            eventsByUid,
+                            key,
+                            before,
+                            after,
+                            event -> Stream.of(event.text("involvedObject", "uid")))
+                    .stream()
+                    .flatMap(uid -> Stream.ofNullable(managedByUid.get(uid)))
+                    .forEach(outdated::add);
+        } else if (type.equals(ResourceType.NAMESPACES)) {
+            namespaces =
+                    namespaces.updated(
+                            Namespace.of(key.name()),
+                            after.filter(namespace ->
+                                            !namespace.has("metadata", "deletionTimestamp"))
+                                    .isPresent());
+        } else if (type.equals(ResourceType.SERVICE_EXPORTS)
+                || type.equals(ResourceType.CLUSTER_PROPERTIES)) {
+            localObjects = localObjects.updated(key, after);
+        }
+    }
+
+    /** Moves a key to the entries of its new version, and returns the old and the new entries. */
+    private static <E> List<E> reindex(
+            SetMultimap<E, ResourceKey> index,
+            ResourceKey key,
+            Optional<Document> before,
+            Optional<Document> after,
+            Function<Document, Stream<E>> entries) {
+        List<E> oldEntries = before.stream().flatMap(entries).toList();
+        List<E> newEntries = after.stream().flatMap(entries).toList();
+        oldEntries.forEach(entry -> index.remove(entry, key));
+        newEntries.forEach(entry -> index.put(entry, key));
+        return Stream.concat(oldEntries.stream(), newEntries.stream()).toList();
+    }
+
+    private void updateWorkload(ResourceKey key) {
+        List<Document> owned = pods.byWorkload().getOrDefault(key, List.of());
+        boolean isPlaced = !owned.isEmpty() && isPlaced(key);
+        boolean isForeign = !owned.isEmpty() && !isPlaced && !isAdoptable(key);
+        if (isForeign ? foreignOwners.add(key) : foreignOwners.remove(key)) {
+            owned.forEach(pod -> inventory.onPodsChanged(pod.text("spec", "nodeName")));
+        }
+        List<Document> running =
+                owned.stream().filter(pod -> !pod.text("spec", "nodeName").isEmpty()).toList();
+        // A StatefulSet that was scaled to zero only to keep its claims counts as deleted. Only its
+        // remaining pods delay its start in another member.
+        Optional<Document> copy = managedObjects.find(key);
+        Optional<WorkloadReport> report =
+                copy.filter(live -> !ClaimRetention.isStopped(live))
+                        .map(live ->
+                                WorkloadReport.of(
+                                        key,
+                                        live,
+                                        requestsOf(running),
+                                        running.size(),
+                                        unschedulable(owned)))
+                        .or(() ->
+                                isPlaced && !running.isEmpty()
+                                        ? Optional.of(
+                                                WorkloadReport.ofOrphanedPods(
+                                                        requestsOf(running), running.size()))
+                                        : Optional.empty());
+        workloads =
+                workloads.updated(
+                        key,
+                        report.map(found ->
+                                copy.map(live -> withPodFindings(found, key, live, owned))
+                                        .orElse(found)));
     }
 
     /**
      * Returns true if a Placement covers the workload, and its object in the member is either
      * managed by this federation or already deleted.
      */
-    private static boolean isPlaced(
-            DesiredState desiredState,
-            Map<ResourceKey, Document> managedObjects,
-            MemberSnapshot snapshot,
-            ResourceKey rootOwner) {
-        return desiredState.byKey().containsKey(rootOwner)
+    private boolean isPlaced(ResourceKey rootOwner) {
+        return input.desiredState().byKey().containsKey(rootOwner)
                 && (managedObjects.containsKey(rootOwner)
-                        || snapshot.find(rootOwner)
+                        || input.snapshot()
+                                .find(rootOwner)
                                 .map(MemberViewBuilder::isTerminatingCopy)
                                 .orElse(true));
     }
@@ -114,86 +249,78 @@ final class MemberViewBuilder {
                 && !ManagedMetadata.contentDigest(object).isEmpty();
     }
 
-    private static Map<ResourceKey, WorkloadReport> workloads(
-            MemberSnapshot snapshot,
-            Map<ResourceKey, Document> managedObjects,
-            DesiredState desiredState) {
-        Map<ResourceKey, ResourceVector> used = new HashMap<>();
-        Map<ResourceKey, Integer> running = new HashMap<>();
-        Map<ResourceKey, WorkloadReport.UnschedulablePods> unschedulable = new HashMap<>();
+    /**
+     * Returns true for a workload that this federation could take over. Its pods do not count as
+     * foreign load, because the Placement that adopts them must be able to reserve their capacity.
+     */
+    private boolean isAdoptable(ResourceKey rootOwner) {
+        return input.snapshot()
+                .find(rootOwner)
+                .filter(workload -> ManagedMetadata.isAdoptable(workload, federation))
+                .isPresent();
+    }
+
+    private static ResourceVector requestsOf(List<Document> pods) {
         try {
-            PodIndex pods = PodIndex.of(snapshot);
-            for (PodIndex.PendingPod pod : pods.pending()) {
-                unschedulable.merge(
-                        pod.rootOwner(),
-                        new WorkloadReport.UnschedulablePods(1, pod.since(), pod.message()),
-                        WorkloadReport.UnschedulablePods::merge);
-            }
-            for (PodIndex.RunningPod pod : pods.pods()) {
-                used.merge(pod.rootOwner(), pod.requests(), ResourceVector::plus);
-                running.merge(pod.rootOwner(), 1, Integer::sum);
-            }
-        } catch (IllegalArgumentException e) {
-            used.clear(); // the same error quarantines the inventory; replica counts are unaffected
+            return pods.stream()
+                    .map(PodIndex::requests)
+                    .reduce(ResourceVector.ZERO, ResourceVector::plus);
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            return ResourceVector.ZERO; // The same error quarantines the inventory.
         }
-        Map<ResourceKey, WorkloadReport> workloads = new HashMap<>();
-        managedObjects.forEach((key, live) ->
-                workloads.put(
-                        key,
-                        WorkloadReport.of(
-                                key,
-                                live,
-                                used.getOrDefault(key, ResourceVector.ZERO),
-                                running.getOrDefault(key, 0),
-                                Optional.ofNullable(unschedulable.get(key)))));
-        // A StatefulSet that was scaled to zero only to keep its claims counts as deleted. Only its
-        // remaining pods delay its start in another member.
-        managedObjects.forEach((key, live) -> {
-            if (ClaimRetention.isStopped(live)) {
-                workloads.remove(key);
-            }
-        });
-        running.forEach((rootOwner, pods) -> {
-            if (!workloads.containsKey(rootOwner)
-                    && isPlaced(desiredState, managedObjects, snapshot, rootOwner)) {
-                workloads.put(
-                        rootOwner,
-                        WorkloadReport.ofOrphanedPods(
-                                used.getOrDefault(rootOwner, ResourceVector.ZERO), pods));
-            }
-        });
-        return workloads;
     }
 
-    private static Map<ResourceKey, WorkloadReport> withRefusalsAndReadiness(
-            Map<ResourceKey, WorkloadReport> reports,
-            Map<ResourceKey, Document> managedObjects,
-            Input input) {
-        Map<ResourceKey, List<Document>> podsByWorkload = PodIndex.byWorkload(input.snapshot());
-        var refusals = new PodRefusals(input.snapshot().all(ResourceType.EVENTS));
-        managedObjects.forEach((key, live) -> {
-            List<Document> pods = podsByWorkload.getOrDefault(key, List.of());
-            Optional.ofNullable(input.desiredState().byKey().get(key))
-                    .flatMap(DesiredObject::interpreter)
-                    .ifPresent(interpreter ->
-                            reports.computeIfPresent(
-                                    key,
-                                    (_, report) -> report.interpreted(interpreter, live, pods)));
-            reports.computeIfPresent(
-                    key,
-                    (_, report) ->
-                            report.withPodFindings(
-                                    refusals.find(key.type(), live, pods),
-                                    input.readyLimit().applyAsInt(pods),
-                                    isStaged(input, key)
-                                            ? ContainerTrouble.of(live, pods, input.snapshot())
-                                            : ContainerTrouble.NONE));
-        });
-        return reports;
+    private static Optional<WorkloadReport.UnschedulablePods> unschedulable(List<Document> pods) {
+        try {
+            return pods.stream()
+                    .flatMap(pod -> PodIndex.unschedulableCondition(pod).stream())
+                    .map(condition ->
+                            new WorkloadReport.UnschedulablePods(
+                                    1, condition.lastTransitionTime(), condition.message()))
+                    .reduce(WorkloadReport.UnschedulablePods::merge);
+        } catch (DocumentException e) {
+            return Optional.empty(); // No API server stores such a condition.
+        }
     }
 
-    private static boolean isStaged(Input input, ResourceKey key) {
-        DesiredObject desired = input.desiredState().byKey().get(key);
-        return desired != null && desired.isWorkload() && !desired.pins().equals(ContentPins.NONE);
+    private WorkloadReport withPodFindings(
+            WorkloadReport report, ResourceKey key, Document live, List<Document> owned) {
+        Optional<DesiredObject> desired = input.desiredState().byKey().find(key);
+        var refusals =
+                new PodRefusals(
+                        eventsByUid.get(live.uid()).stream()
+                                .sorted()
+                                .flatMap(event -> input.snapshot().find(event).stream())
+                                .toList());
+        boolean isStaged = desired.filter(DesiredObject::isStagedWorkload).isPresent();
+        return desired.flatMap(DesiredObject::interpreter)
+                .map(interpreter -> report.interpreted(interpreter, live, owned))
+                .orElse(report)
+                .withPodFindings(
+                        refusals.find(key.type(), live, owned),
+                        readyLimit.applyAsInt(owned),
+                        isStaged
+                                ? ContainerTrouble.of(live, owned, input.snapshot())
+                                : ContainerTrouble.NONE);
+    }
+
+    private void updateService(ServiceRef service) {
+        Map<ResourceType, Map<ResourceKey, Document>> related = new HashMap<>();
+        objectsByService
+                .get(service)
+                .forEach(key ->
+                        related.computeIfAbsent(key.type(), _ -> new HashMap<>())
+                                .put(key, input.snapshot().find(key).orElseThrow()));
+        services =
+                services.updated(
+                        service,
+                        Optional.ofNullable(
+                                ServiceReports.of(
+                                                member,
+                                                new MemberSnapshot(related, true),
+                                                input.exports(),
+                                                input.gateway(),
+                                                federation)
+                                        .get(service)));
     }
 }

@@ -96,7 +96,7 @@ final class MemberWatches implements AutoCloseable {
         });
     }
 
-    /** Copies the synced caches, and records the reason for each type that cannot be listed. */
+    /** Returns the synced caches, and records the reason for each type that cannot be listed. */
     MemberSnapshot snapshot() {
         Map<ResourceType, Map<ResourceKey, Document>> objects = new HashMap<>();
         Map<ResourceType, String> unwatchable = new HashMap<>();
@@ -121,6 +121,12 @@ final class MemberWatches implements AutoCloseable {
             }
         }
         return new MemberSnapshot(objects, synced, unwatchable);
+    }
+
+    /** Returns true if an object is in a cache. */
+    boolean contains(ResourceKey key) {
+        Entry entry = watches.get(key.type());
+        return entry != null && entry.watch().objects().containsKey(key);
     }
 
     /** Copies the cache of one type. */

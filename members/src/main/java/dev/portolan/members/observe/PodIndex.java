@@ -1,9 +1,13 @@
 package dev.portolan.members.observe;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Maps;
+import com.google.common.collect.SetMultimap;
 
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.apply.ResourceTypeResolver;
+import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
@@ -13,76 +17,106 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.PodRequest;
 
-import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The scheduled and the unschedulable pods of a member cluster, each resolved to its top-level
- * owner.
- *
- * @param pods the pods that are bound to a node and have not terminated
- * @param pending the unschedulable pods
+ * The pods of a member cluster that have not terminated, by node and by top-level owner. That is
+ * the Deployment of a pod's ReplicaSet, for example, or the pod itself if it has no controller. Not
+ * thread-safe.
  */
-record PodIndex(List<RunningPod> pods, List<PendingPod> pending) {
+final class PodIndex {
     private static final int MAX_OWNER_DEPTH = 8;
     private static final Set<String> TERMINAL_PHASES = Set.of("Succeeded", "Failed");
 
-    PodIndex {
-        pods = List.copyOf(pods);
-        pending = List.copyOf(pending);
+    /**
+     * @param owners the {@link #linkTo links} of all its direct and indirect controllers
+     */
+    record OwnedPod(Document pod, ResourceKey rootOwner, List<ResourceKey> owners) {
+        /** Returns the node's name; empty until the pod is scheduled. */
+        String node() {
+            return pod.text("spec", "nodeName");
+        }
     }
 
-    /**
-     * @param rootOwner the top-level controller, such as the Deployment of the pod's ReplicaSet;
-     *     the pod itself if it has none
-     */
-    record RunningPod(Document pod, String node, ResourceVector requests, ResourceKey rootOwner) {}
+    /** The top-level owners and the nodes whose pods a change may affect. */
+    record Affected(Set<ResourceKey> rootOwners, Set<String> nodes) {}
 
-    /**
-     * @param message the message of the member's scheduler
-     */
-    record PendingPod(ResourceKey rootOwner, Instant since, String message) {}
+    private final Map<ResourceKey, OwnedPod> pods = new HashMap<>();
+    private final SetMultimap<ResourceKey, ResourceKey> byOwner = HashMultimap.create();
+    private final SetMultimap<String, ResourceKey> byNode = HashMultimap.create();
+    private PersistentMap<ResourceKey, PersistentMap<ResourceKey, Document>> byRootOwner =
+            PersistentMap.empty();
 
-    /**
-     * @throws IllegalArgumentException if a pod's request is not a valid quantity; the message
-     *     names the pod
-     */
-    static PodIndex of(MemberSnapshot snapshot) {
-        List<RunningPod> running = new ArrayList<>();
-        List<PendingPod> pending = new ArrayList<>();
-        for (Document pod : snapshot.all(ResourceType.PODS)) {
-            String node = pod.text("spec", "nodeName");
-            String phase = pod.text("status", "phase");
-            if (!node.isEmpty() && !TERMINAL_PHASES.contains(phase)) {
-                running.add(new RunningPod(pod, node, requests(pod), rootOwner(snapshot, pod)));
-            } else if (node.isEmpty() && phase.equals("Pending")) {
-                unschedulableCondition(pod)
-                        .ifPresent(condition ->
-                                pending.add(
-                                        new PendingPod(
-                                                rootOwner(snapshot, pod),
-                                                condition.lastTransitionTime(),
-                                                condition.message())));
+    /** Follows the changed objects of all types. */
+    Affected update(MemberSnapshot snapshot, Set<ResourceKey> changed) {
+        Set<ResourceKey> outdated = new HashSet<>();
+        for (ResourceKey key : changed) {
+            outdated.addAll(byOwner.get(linkTo(key)));
+            if (key.type().equals(ResourceType.PODS)) {
+                outdated.add(key);
             }
         }
-        return new PodIndex(running, pending);
+        var affected = new Affected(new HashSet<>(), new HashSet<>());
+        for (ResourceKey key : outdated) {
+            Optional<OwnedPod> before = Optional.ofNullable(pods.get(key));
+            Optional<OwnedPod> after =
+                    snapshot.find(key)
+                            .filter(pod -> !TERMINAL_PHASES.contains(pod.text("status", "phase")))
+                            .map(pod -> resolve(snapshot, key, pod));
+            List<OwnedPod> versions = Stream.concat(before.stream(), after.stream()).toList();
+            versions.forEach(pod -> affected.rootOwners().add(pod.rootOwner()));
+            if (!before.equals(after)) {
+                versions.forEach(pod -> affected.nodes().add(pod.node()));
+                before.ifPresent(pod -> remove(key, pod));
+                after.ifPresent(pod -> add(key, pod));
+            }
+        }
+        return affected;
     }
 
-    /** Groups the pods that have not terminated by their top-level owner. */
-    static Map<ResourceKey, List<Document>> byWorkload(MemberSnapshot snapshot) {
-        return snapshot.all(ResourceType.PODS).stream()
-                .filter(pod -> !TERMINAL_PHASES.contains(pod.text("status", "phase")))
-                .collect(Collectors.groupingBy(pod -> rootOwner(snapshot, pod)));
+    private void add(ResourceKey key, OwnedPod pod) {
+        pods.put(key, pod);
+        pod.owners().forEach(owner -> byOwner.put(owner, key));
+        byNode.put(pod.node(), key);
+        byRootOwner = byRootOwner.with(pod.rootOwner(), siblingsOf(pod).with(key, pod.pod()));
     }
 
-    private static Optional<Condition> unschedulableCondition(Document pod) {
+    private void remove(ResourceKey key, OwnedPod pod) {
+        pods.remove(key);
+        pod.owners().forEach(owner -> byOwner.remove(owner, key));
+        byNode.remove(pod.node(), key);
+        byRootOwner =
+                byRootOwner.updated(
+                        pod.rootOwner(),
+                        Optional.of(siblingsOf(pod).without(key)).filter(rest -> !rest.isEmpty()));
+    }
+
+    private PersistentMap<ResourceKey, Document> siblingsOf(OwnedPod pod) {
+        return byRootOwner.find(pod.rootOwner()).orElseGet(PersistentMap::empty);
+    }
+
+    List<OwnedPod> on(String node) {
+        return byNode.get(node).stream().map(pods::get).toList();
+    }
+
+    /** Returns the pods of each top-level owner. The result is immutable. */
+    Map<ResourceKey, List<Document>> byWorkload() {
+        return Maps.transformValues(byRootOwner, owned -> List.copyOf(owned.values()));
+    }
+
+    /** Returns the condition of a pod that fits on no node. */
+    static Optional<Condition> unschedulableCondition(Document pod) {
         return pod.items("status", "conditions").stream()
+                .filter(_ ->
+                        pod.text("spec", "nodeName").isEmpty()
+                                && pod.text("status", "phase").equals("Pending"))
                 .filter(condition ->
                         condition.path("type").asText().equals("PodScheduled")
                                 && condition.path("reason").asText().equals("Unschedulable"))
@@ -90,7 +124,11 @@ record PodIndex(List<RunningPod> pods, List<PendingPod> pending) {
                 .findFirst();
     }
 
-    private static ResourceVector requests(Document pod) {
+    /**
+     * @throws IllegalArgumentException if a request is not a valid quantity; the message names the
+     *     pod
+     */
+    static ResourceVector requests(Document pod) {
         try {
             // A propagated Pod is cached whole, so its containers are not summed yet.
             return pod.has("metadata", "labels", ManagedMetadata.FEDERATION)
@@ -102,18 +140,27 @@ record PodIndex(List<RunningPod> pods, List<PendingPod> pending) {
         }
     }
 
-    private static ResourceKey rootOwner(MemberSnapshot snapshot, Document pod) {
-        ResourceKey key = new ResourceKey(ResourceType.PODS, pod.namespace(), pod.name());
-        Optional<Document> object = Optional.of(pod);
-        for (int depth = 0; depth < MAX_OWNER_DEPTH && object.isPresent(); depth++) {
-            Optional<JsonNode> owner = controller(object.get());
-            if (owner.isEmpty()) {
-                return key;
-            }
-            key = ownerKey(snapshot, pod.namespace(), owner.get());
-            object = snapshot.find(key);
+    private static OwnedPod resolve(MemberSnapshot snapshot, ResourceKey podKey, Document pod) {
+        ResourceKey key = podKey;
+        List<ResourceKey> owners = new ArrayList<>();
+        Optional<JsonNode> owner = controller(pod);
+        while (owner.isPresent() && owners.size() < MAX_OWNER_DEPTH) {
+            key = ownerKey(snapshot, podKey.namespace(), owner.get());
+            owners.add(linkTo(key));
+            owner = snapshot.find(key).flatMap(PodIndex::controller);
         }
-        return key;
+        return new OwnedPod(pod, key, List.copyOf(owners));
+    }
+
+    /**
+     * Returns the part of a key that an owner reference gives. It has neither the plural nor the
+     * scope of a custom kind.
+     */
+    private static ResourceKey linkTo(ResourceKey owner) {
+        String group = owner.type().group();
+        return group.contains(".")
+                ? ResourceKey.of(new ResourceType(group, ""), owner.name())
+                : owner;
     }
 
     /**

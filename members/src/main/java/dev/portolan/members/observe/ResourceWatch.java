@@ -132,7 +132,7 @@ final class ResourceWatch {
         return store.hasOverflowed();
     }
 
-    /** Returns a live view of the cache. */
+    /** Returns the current version of the cache. */
     Map<ResourceKey, Document> objects() {
         return store.objects();
     }

@@ -23,12 +23,14 @@ import java.util.TreeMap;
  * @param ports the target ports by name; if slices differ, the lowest number
  */
 record ServiceEndpoints(List<ServiceEndpoint> endpoints, List<ServicePort> ports) {
+    static final String SERVICE_LABEL = "kubernetes.io/service-name";
+
     /** Groups the member's own EndpointSlices by Service, without those that hold DNS names. */
     static Map<ServiceRef, List<Document>> slicesByService(MemberSnapshot snapshot) {
         Map<ServiceRef, List<Document>> slices = new HashMap<>();
         for (Document slice : snapshot.all(ResourceType.ENDPOINT_SLICES)) {
             Map<String, String> labels = slice.labels();
-            String service = labels.get("kubernetes.io/service-name");
+            String service = labels.get(SERVICE_LABEL);
             if (service != null
                     && !labels.containsKey(ManagedMetadata.DERIVED)
                     && !slice.text("addressType").equals("FQDN")) {

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Builds a {@link MemberService} for each service that is exported from, propagated to or imported
@@ -40,6 +41,23 @@ final class ServiceReports {
     static final int MAX_PORTS = 256;
 
     private ServiceReports() {}
+
+    /** Returns the services whose report reads an object. */
+    static Stream<ServiceRef> readersOf(ResourceKey key, Document object) {
+        Optional<String> imported =
+                object.optionalText("metadata", "labels", ImportNames.SERVICE_NAME);
+        Stream<String> names = Stream.empty();
+        if (key.type().equals(ResourceType.SERVICES)
+                || key.type().equals(ResourceType.SERVICE_EXPORTS)) {
+            names = Stream.concat(Stream.of(key.name()), imported.stream());
+        } else if (key.type().equals(ResourceType.ENDPOINT_SLICES)) {
+            names =
+                    object
+                            .optionalText("metadata", "labels", ServiceEndpoints.SERVICE_LABEL)
+                            .stream();
+        }
+        return names.map(name -> new ServiceRef(key.namespace(), name));
+    }
 
     /**
      * @param exports the federation-wide exports

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import dev.portolan.members.apply.ControlFinding;
 import dev.portolan.members.apply.KeepMark;
 import dev.portolan.members.apply.PropagationControls;
+import dev.portolan.members.desired.FederationSnapshot;
 import dev.portolan.members.observe.MemberView;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
 
 /**
  * Builds the conditions that report the {@link PropagationControls}. A Placement has each only
- * while its control is in use. One instance serves one pass.
+ * while its control is in use. One instance serves one reconciliation.
  */
 final class ControlConditions {
     private static final Set<String> TYPES =
@@ -51,16 +52,23 @@ final class ControlConditions {
         this.now = now;
     }
 
+    /** Returns those of a Placement's conditions that this class builds. */
+    static List<Condition> among(Placement placement) {
+        return placement.status().conditions().stream()
+                .filter(condition -> TYPES.contains(condition.type()))
+                .toList();
+    }
+
     /** Returns the condition of a suspended member; empty for any other. */
     static Optional<Condition> ofMember(MemberCluster member, MemberView view, Instant now) {
         if (!member.spec().suspend()) {
             return Optional.empty();
         }
         boolean changesWait =
-                view.findings().orElse(Map.of()).values().stream()
+                view.findings().values().stream()
                         .anyMatch(finding -> finding.kind() == ControlFinding.Kind.Suspended);
         return member.condition(Placement.SUSPENDED)
-                .filter(_ -> view.findings().isEmpty())
+                .filter(_ -> !view.planned())
                 .or(() ->
                         Optional.of(
                                 suspended(
@@ -72,14 +80,11 @@ final class ControlConditions {
     /**
      * Returns the Placement with its new conditions, or empty if they are unchanged.
      *
-     * @param content the Placement, with any other change of this pass
+     * @param content the Placement, with any other change
      */
     Optional<Document> next(Document content, Placement placement, StoredObject template) {
         ResourceKey workload = template.key();
-        List<Condition> before =
-                placement.status().conditions().stream()
-                        .filter(condition -> TYPES.contains(condition.type()))
-                        .toList();
+        List<Condition> before = among(placement);
         if (before.isEmpty()
                 && controls.uses().isEmpty()
                 && controls.suspendedMembers().isEmpty()
@@ -118,7 +123,7 @@ final class ControlConditions {
     /** Returns false until this leader has compared a member's copies, or found it not Ready. */
     private boolean isPlanned(ClusterName member) {
         MemberView view = views.get(member);
-        return view != null && (view.findings().isPresent() || !view.health().ready().orElse(true));
+        return view != null && (view.planned() || !view.health().ready().orElse(true));
     }
 
     private Optional<Condition> suspension(Placement placement, ResourceKey workload) {
@@ -247,8 +252,7 @@ final class ControlConditions {
     private Optional<String> finding(
             ClusterName member, ResourceKey key, ControlFinding.Kind kind) {
         return Optional.ofNullable(views.get(member))
-                .flatMap(MemberView::findings)
-                .map(findings -> findings.get(key))
+                .map(view -> view.findings().get(key))
                 .filter(finding -> finding.kind() == kind)
                 .map(ControlFinding::message);
     }

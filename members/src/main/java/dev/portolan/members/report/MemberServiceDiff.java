@@ -10,18 +10,15 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.SystemObjects;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.service.MemberService;
+import dev.portolan.model.workload.ServiceRef;
 
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 
 /**
- * Computes the writes that update the stored MemberServices from the leader's observations. A
+ * Computes the write that updates one stored MemberService from the leader's observations. A
  * MemberService holds the addresses and endpoints of one service in one member, for DNS and
  * imports. Pure.
  *
@@ -34,98 +31,80 @@ final class MemberServiceDiff {
     private MemberServiceDiff() {}
 
     /**
-     * @param members all current members; the MemberServices of other clusters are deleted
-     * @param drained the MemberServices that a failed rollout drains
+     * @param content the report to store; empty for a delete
      */
-    static List<Write> writes(
-            List<StoredObject> stored,
+    record Change(Write write, Optional<MemberService> content) {}
+
+    /**
+     * @param members all current members; the MemberServices of other clusters are deleted
+     * @param isDrained whether a failed rollout drains the service in its member
+     */
+    static Optional<Change> next(
+            ResourceKey key,
+            Optional<StoredObject> stored,
             Map<ClusterName, MemberView> views,
             Set<ClusterName> members,
-            Set<ResourceKey> drained,
-            ServiceReportBudget budget,
+            boolean isDrained,
             Instant now) {
-        Map<ResourceKey, MemberService> reportedByKey = reported(views, members, drained);
-        List<Write> writes = new ArrayList<>();
-        Map<ResourceKey, StoredService> storedByKey = new HashMap<>();
-        for (StoredObject object : stored) {
-            MemberService service;
-            try {
-                service = MemberService.read(object.content());
-            } catch (DocumentException | IllegalArgumentException e) {
-                // FederationSnapshot has logged the parse error. Replace the object with the
-                // member's report.
-                MemberService reported = reportedByKey.remove(object.key());
-                if (reported != null) {
-                    writes.add(
-                            Write.update(
-                                    object.key(),
-                                    toDocument(
-                                            object.key(),
-                                            withServingSince(Optional.empty(), reported, now),
-                                            now),
-                                    object.revision()));
-                }
-                continue;
-            }
-            storedByKey.put(object.key(), new StoredService(object, service));
-            budget.addStored(service);
-            ClusterName cluster = service.spec().cluster();
-            boolean observed = views.containsKey(cluster) && views.get(cluster).observed();
-            if (!members.contains(cluster)
-                    || (observed && !reportedByKey.containsKey(object.key()))) {
-                writes.add(Write.delete(object.key(), object.revision()));
-            }
+        Optional<MemberService> before = stored.flatMap(MemberServiceDiff::read);
+        Optional<MemberService> reported =
+                reported(key, views, members)
+                        .map(service ->
+                                isDrained
+                                        ? new MemberService(
+                                                service.namespace(), service.spec().asDrained())
+                                        : service)
+                        .map(service -> withServingSince(before, service, now));
+        if (reported.isEmpty()) {
+            return before.map(service -> service.spec().cluster())
+                    .filter(cluster ->
+                            !members.contains(cluster)
+                                    || (views.containsKey(cluster)
+                                            && views.get(cluster).observed()))
+                    .map(_ ->
+                            new Change(
+                                    Write.delete(key, stored.orElseThrow().revision()),
+                                    Optional.empty()));
         }
-        reportedByKey.forEach((key, reported) -> {
-            Optional<StoredService> before = Optional.ofNullable(storedByKey.get(key));
-            MemberService service =
-                    withServingSince(before.map(StoredService::service), reported, now);
-            Optional<MemberService> old = before.map(StoredService::service);
-            if (old.equals(Optional.of(service)) || !budget.tryReplace(old, service)) {
-                return;
-            }
-            if (before.isEmpty()) {
-                writes.add(Write.create(key, toDocument(key, service, now)));
-            } else {
-                StoredObject object = before.get().object();
-                writes.add(
-                        Write.update(
-                                key,
-                                object.content()
-                                        .edit(root -> root.set("spec", Json.tree(service.spec()))),
-                                object.revision()));
-            }
-        });
-        return writes;
+        MemberService service = reported.get();
+        if (reported.equals(before)) {
+            return Optional.empty();
+        }
+        Document content =
+                before.isEmpty()
+                        ? toDocument(key, service, now)
+                        : stored.orElseThrow()
+                                .content()
+                                .edit(root -> root.set("spec", Json.tree(service.spec())));
+        return Optional.of(
+                new Change(
+                        stored.<Write>map(object -> Write.update(key, content, object.revision()))
+                                .orElseGet(() -> Write.create(key, content)),
+                        reported));
     }
 
-    private static Map<ResourceKey, MemberService> reported(
-            Map<ClusterName, MemberView> views,
-            Set<ClusterName> members,
-            Set<ResourceKey> drained) {
-        Map<ResourceKey, MemberService> reportedByKey = new TreeMap<>();
-        views.values().stream()
-                .filter(view -> view.observed() && members.contains(view.member()))
-                .forEach(view ->
-                        view.services()
-                                .values()
-                                .forEach(service ->
-                                        reportedByKey.put(
-                                                MemberService.key(
-                                                        service.namespace(),
-                                                        service.spec().service(),
-                                                        service.spec().cluster()),
-                                                service)));
-        drained.forEach(key ->
-                reportedByKey.computeIfPresent(
-                        key,
-                        (_, service) ->
-                                new MemberService(
-                                        service.namespace(), service.spec().asDrained())));
-        return reportedByKey;
+    /**
+     * Returns the stored report; empty if it is unreadable, so that the member's report replaces
+     * it.
+     */
+    static Optional<MemberService> read(StoredObject object) {
+        try {
+            return Optional.of(MemberService.read(object.content()));
+        } catch (DocumentException | IllegalArgumentException e) {
+            return Optional.empty(); // The index of the desired state has logged the error.
+        }
     }
 
-    private record StoredService(StoredObject object, MemberService service) {}
+    /** Finds the service and the member that {@link MemberService#key} has joined. */
+    private static Optional<MemberService> reported(
+            ResourceKey key, Map<ClusterName, MemberView> views, Set<ClusterName> members) {
+        int dot = key.name().lastIndexOf('.');
+        var service = new ServiceRef(key.namespace(), key.name().substring(0, Math.max(0, dot)));
+        return ClusterName.tryParse(key.name().substring(dot + 1))
+                .filter(members::contains)
+                .map(views::get)
+                .map(view -> view.services().get(service));
+    }
 
     /**
      * Sets {@code servingSince} to the time when the service began to have ready endpoints, or

@@ -1,57 +1,55 @@
 package dev.portolan.members.report;
 
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.service.ServicePort;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Limits the size of each namespace's stored MemberServices. Each reports the endpoints of one
  * Service in one member, so the total grows with Services times pods times members. Sizes are
- * estimated without building the JSON, which alone could exhaust the heap. Used for one pass; not
- * thread-safe.
+ * estimated without building the JSON, which alone could exhaust the heap. Thread-safe.
  */
 final class ServiceReportBudget {
     private static final int BYTES_PER_REPORT = 512;
     private static final int BYTES_PER_ENTRY = 128;
 
     private final long maxBytes;
-    private final Map<Namespace, Long> usedBytes = new HashMap<>();
-    private final Set<Namespace> exceededNamespaces = new HashSet<>();
+    private final Map<ResourceKey, Long> bytesByReport = new HashMap<>();
+    private final Map<Namespace, Long> bytesByNamespace = new HashMap<>();
 
     ServiceReportBudget(long maxBytesPerNamespace) {
         this.maxBytes = maxBytesPerNamespace;
     }
 
-    void addStored(MemberService report) {
-        usedBytes.merge(report.namespace(), estimateBytes(report), Long::sum);
+    /** Counts a report as it is stored, in place of its earlier version. */
+    synchronized void count(ResourceKey key, Optional<MemberService> report) {
+        long bytes = report.map(ServiceReportBudget::estimateBytes).orElse(0L);
+        long total =
+                bytesByNamespace.getOrDefault(key.namespace(), 0L)
+                        - bytesByReport.getOrDefault(key, 0L)
+                        + bytes;
+        bytesByReport.compute(key, (_, _) -> bytes == 0 ? null : bytes);
+        bytesByNamespace.compute(key.namespace(), (_, _) -> total == 0 ? null : total);
     }
 
     /**
      * Counts a change, unless it grows the namespace beyond the limit. Returns whether it may be
      * written.
      */
-    boolean tryReplace(Optional<MemberService> before, MemberService after) {
-        long growthBytes =
-                estimateBytes(after) - before.map(ServiceReportBudget::estimateBytes).orElse(0L);
+    synchronized boolean tryReplace(ResourceKey key, MemberService report) {
+        long growthBytes = estimateBytes(report) - bytesByReport.getOrDefault(key, 0L);
         if (growthBytes > 0
-                && usedBytes.getOrDefault(after.namespace(), 0L) + growthBytes > maxBytes) {
-            exceededNamespaces.add(after.namespace());
+                && bytesByNamespace.getOrDefault(key.namespace(), 0L) + growthBytes > maxBytes) {
             return false;
         }
-        usedBytes.merge(after.namespace(), growthBytes, Long::sum);
+        count(key, Optional.of(report));
         return true;
-    }
-
-    /** Returns the namespaces in which a change was refused. */
-    Set<Namespace> exceededNamespaces() {
-        return exceededNamespaces;
     }
 
     private static long estimateBytes(MemberService report) {

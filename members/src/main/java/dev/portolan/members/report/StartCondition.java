@@ -1,8 +1,9 @@
 package dev.portolan.members.report;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.base.Suppliers;
 
+import dev.portolan.members.apply.PlacedWorkload;
+import dev.portolan.members.desired.FederationSnapshot;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.StartAfter;
 import dev.portolan.model.resource.Condition;
@@ -20,26 +21,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * Decides the condition {@link Placement#STARTED} of a template with the annotation {@link
  * PropagationAnnotations#START_AFTER}. The copies are created once it is True in the store. It then
- * stays True, so no later move or failover waits. One instance serves one pass.
+ * stays True, so no later move or failover waits. One instance serves one reconciliation.
  */
 final class StartCondition {
     private final FederationSnapshot snapshot;
     private final Map<ResourceKey, List<ResourceKey>> firstWaitingPrerequisite = new HashMap<>();
-    private final Supplier<Map<ResourceKey, StoredObject>> templates;
 
     StartCondition(FederationSnapshot snapshot) {
         this.snapshot = snapshot;
-        this.templates =
-                Suppliers.memoize(() ->
-                        snapshot.statusTemplates().stream()
-                                .collect(
-                                        Collectors.toMap(StoredObject::key, template -> template)));
     }
 
     /** Returns the condition of a Placement that has not started yet. */
@@ -83,7 +76,7 @@ final class StartCondition {
         return firstWaitingPrerequisite.computeIfAbsent(
                 key,
                 _ -> {
-                    StoredObject template = templates.get().get(key);
+                    StoredObject template = snapshot.objects().get(key);
                     try {
                         return template == null
                                 ? List.of()
@@ -99,7 +92,7 @@ final class StartCondition {
 
     /** Returns the reason why a workload is not ready, or empty if it is. */
     private Optional<String> obstacle(ResourceKey key) {
-        StoredObject stored = templates.get().get(key);
+        StoredObject stored = snapshot.objects().get(key);
         if (stored == null) {
             return Optional.of("does not exist");
         }
@@ -107,7 +100,7 @@ final class StartCondition {
         if (JobOutcome.isFinished(stored)) {
             return JobOutcome.of(template).filter(JobOutcome::failed).map(_ -> "has failed");
         }
-        FederationSnapshot.StoredPlacement placed =
+        PlacedWorkload placed =
                 snapshot.placements()
                         .get(
                                 Placement.key(

@@ -1,96 +1,138 @@
 package dev.portolan.members.rollout;
 
-import dev.portolan.members.FederationUid;
-import dev.portolan.members.apply.ManifestApplier.EventRecorder;
+import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
+import dev.portolan.members.apply.CopyKey;
 import dev.portolan.members.apply.MemberWriteObserver;
 import dev.portolan.members.connect.MemberConnection;
+import dev.portolan.members.desired.FederationSnapshot;
+import dev.portolan.members.observe.LeaderContext;
 import dev.portolan.members.observe.MemberView;
-import dev.portolan.members.report.FederationSnapshot;
-import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.members.observe.WorkloadReport;
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.EventSink.Severity;
-import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.ResourceStore.Subscription;
+import dev.portolan.model.resource.ResourceType;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
-/** Deletes the pods that {@link ForcedRollback} chooses in one member. Not thread-safe. */
-public final class BlockingPodRemover {
+/** Deletes the pods that {@link ForcedRollback} chooses for one StatefulSet in one member. */
+public final class BlockingPodRemover implements Reconciler<CopyKey> {
     private static final Logger LOG = LoggerFactory.getLogger(BlockingPodRemover.class);
-
     private static final String CAUSE =
             "it runs a withdrawn version, is not ready, and blocks the StatefulSet's update";
 
-    /** Bounds the time for which deletions delay the member's applies. */
-    private static final int MAX_DELETIONS_PER_PASS = 16;
-
-    private final MemberConnection connection;
-    private final Leadership leadership;
-    private final EventRecorder events;
+    private final LeaderContext leader;
+    private final Term term;
+    private final Function<ClusterName, MemberConnection> connections;
     private final MemberWriteObserver writes;
     private final ForcedRollback planner;
 
+    /**
+     * @param connections returns a member's connection, or throws a {@link MemberException}
+     */
     public BlockingPodRemover(
-            MemberConnection connection,
-            FederationUid federation,
-            Leadership leadership,
-            EventRecorder events,
+            LeaderContext leader,
+            Term term,
+            Function<ClusterName, MemberConnection> connections,
             MemberWriteObserver writes) {
-        this.connection = connection;
-        this.leadership = leadership;
-        this.events = events;
+        this.leader = leader;
+        this.term = term;
+        this.connections = connections;
         this.writes = writes;
-        this.planner = new ForcedRollback(federation);
+        planner = new ForcedRollback(leader.federation());
     }
 
-    /** Runs one pass. A deletion that fails becomes an event, and the next pass repeats it. */
-    public void reconcile(FederationSnapshot snapshot, MemberCluster member, MemberView view) {
-        planner.plan(snapshot, member, view).stream()
-                .limit(MAX_DELETIONS_PER_PASS)
-                .forEach(deletion ->
-                        leadership.leaderTerm().ifPresent(term -> delete(deletion, term)));
+    @Override
+    public List<Subscription> subscribe(Consumer<CopyKey> enqueue) {
+        return List.of(
+                leader.views()
+                        .subscribe(change ->
+                                change.objects().stream()
+                                        .filter(key ->
+                                                key.type().equals(ResourceType.STATEFUL_SETS))
+                                        .forEach(key ->
+                                                enqueue.accept(
+                                                        new CopyKey(change.member(), key)))));
     }
 
-    private void delete(ForcedRollback.Deletion deletion, Term term) {
-        String pod = "pod " + deletion.pod().name() + " in " + connection.member();
+    /**
+     * Runs every second while the copy has a blocking pod, because the Rollout may withdraw its
+     * version at any time.
+     */
+    @Override
+    public ReconcileResult reconcile(CopyKey key) {
+        MemberView view = leader.views().view(key.member());
+        FederationSnapshot snapshot = leader.feed().current().orElse(FederationSnapshot.EMPTY);
+        List<ForcedRollback.Deletion> deletions =
+                snapshot.members()
+                        .find(key.member())
+                        .filter(_ -> view.health().acceptsWrites())
+                        .map(member -> planner.plan(key.object(), snapshot, member.cluster(), view))
+                        .orElse(List.of());
+        boolean allDeleted = true;
+        for (ForcedRollback.Deletion deletion : deletions) {
+            allDeleted &= delete(key, deletion);
+        }
+        if (!allDeleted) {
+            return ReconcileResult.RETRY;
+        }
+        WorkloadReport report = view.workloads().get(key.object());
+        return report == null || report.containers().blocking().isEmpty()
+                ? ReconcileResult.DONE
+                : ReconcileResult.after(Duration.ofSeconds(1));
+    }
+
+    private boolean delete(CopyKey copy, ForcedRollback.Deletion deletion) {
+        String pod = "pod " + deletion.pod().name() + " in " + copy.member();
         try {
             planner.onDeleted(
+                    copy.member(),
                     writes.observe(
                             "delete",
-                            connection.member(),
+                            copy.member(),
                             deletion.podKey(),
-                            () -> send(deletion, term)));
+                            () -> send(copy.member(), deletion)));
         } catch (MemberException e) {
-            events.record(
-                    deletion.workload(),
+            leader.recordOnCopy(
+                    copy,
                     Severity.Warning,
                     "BlockingPodNotDeleted",
                     "cannot delete " + pod + ": " + e.getMessage());
-            return;
+            return false;
         }
         LOG.info(
                 "event=deleted member={} object=\"{}\" why=\"{}\"",
-                connection.member(),
+                copy.member(),
                 deletion.podKey(),
                 CAUSE);
-        events.record(
-                deletion.workload(),
+        leader.recordOnCopy(
+                copy,
                 Severity.Warning,
                 "BlockingPodDeleted",
                 "deleted " + pod + ", because " + CAUSE);
+        return true;
     }
 
-    private ForcedRollback.Deletion send(ForcedRollback.Deletion deletion, Term term) {
-        connection.delete(
-                deletion.podKey(),
-                term,
-                live ->
-                        deletion.pod().stillBlocks(live)
-                                ? Optional.empty()
-                                : Optional.of("has been replaced or is ready"));
+    private ForcedRollback.Deletion send(ClusterName member, ForcedRollback.Deletion deletion) {
+        connections
+                .apply(member)
+                .delete(
+                        deletion.podKey(),
+                        term,
+                        live ->
+                                deletion.pod().stillBlocks(live)
+                                        ? Optional.empty()
+                                        : Optional.of("has been replaced or is ready"));
         return deletion;
     }
 }

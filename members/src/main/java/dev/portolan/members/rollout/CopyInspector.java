@@ -5,9 +5,9 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.apply.DesiredObject;
 import dev.portolan.members.apply.ManifestCache;
 import dev.portolan.members.apply.OverrideFailure;
+import dev.portolan.members.desired.FederationSnapshot;
 import dev.portolan.members.observe.MemberView;
 import dev.portolan.members.observe.WorkloadReport;
-import dev.portolan.members.report.FederationSnapshot;
 import dev.portolan.members.rollout.MemberObservation.Verdict;
 import dev.portolan.members.staging.StagedWorkload;
 import dev.portolan.model.cluster.ClusterName;
@@ -28,19 +28,15 @@ import java.util.stream.Stream;
 
 /**
  * Judges the members' copies of staged workloads. A copy counts only if its digest, and that of its
- * configuration, is the one of the member's version. No I/O; not thread-safe.
+ * configuration, is the one of the member's version. Pure.
  */
 final class CopyInspector {
     private record Finding(Verdict verdict, String message) {}
 
-    private final ManifestCache manifests;
+    private final FederationUid federation;
 
     CopyInspector(FederationUid federation) {
-        manifests = new ManifestCache(federation);
-    }
-
-    void startPass() {
-        manifests.startPass();
+        this.federation = federation;
     }
 
     /** Returns an observation for each member that the workload is placed on. */
@@ -102,18 +98,22 @@ final class CopyInspector {
                 && ManagedMetadata.contentDigest(copy)
                         .equals(
                                 ManagedMetadata.contentDigest(
-                                        manifests.render(
-                                                object,
-                                                member,
-                                                ManagedMetadata.share(copy).orElse(0))));
+                                        new ManifestCache(federation)
+                                                .render(
+                                                        object,
+                                                        member,
+                                                        ManagedMetadata.share(copy).orElse(0))));
     }
 
     /** Returns the member's manifest at its share; empty if an override fails. */
     Optional<Document> render(DesiredObject object, MemberCluster member) {
         try {
             return Optional.of(
-                    manifests.render(
-                            object, member, object.shares().getOrDefault(member.name(), 0)));
+                    new ManifestCache(federation)
+                            .render(
+                                    object,
+                                    member,
+                                    object.shares().getOrDefault(member.name(), 0)));
         } catch (OverrideFailure e) {
             return Optional.empty();
         }

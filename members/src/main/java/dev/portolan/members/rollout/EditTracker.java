@@ -6,21 +6,20 @@ import dev.portolan.model.resource.ResourceKey;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Waits until an edited workload has stopped changing, so that the objects of one {@code kubectl
- * apply} become one version. Not thread-safe.
+ * apply} become one version. Thread-safe for different workloads.
  */
 final class EditTracker {
     private static final Duration QUIET_PERIOD = Duration.ofMillis(500);
 
     private record Seen(VersionContent content, Instant since) {}
 
-    private final Map<ResourceKey, Seen> edits = new HashMap<>();
+    private final Map<ResourceKey, Seen> edits = new ConcurrentHashMap<>();
 
     /**
      * Returns the time from which the workload's edit counts as complete; empty without an edit.
@@ -40,7 +39,7 @@ final class EditTracker {
         return Optional.of(seen.since().plus(QUIET_PERIOD));
     }
 
-    void retain(Set<ResourceKey> workloads) {
-        edits.keySet().retainAll(workloads);
+    void forget(ResourceKey workload) {
+        edits.remove(workload);
     }
 }

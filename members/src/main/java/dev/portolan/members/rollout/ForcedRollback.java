@@ -1,11 +1,16 @@
 package dev.portolan.members.rollout;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Multimaps;
+import com.google.common.collect.SetMultimap;
+
 import dev.portolan.members.FederationUid;
+import dev.portolan.members.apply.CopyKey;
 import dev.portolan.members.apply.OverrideFailure;
+import dev.portolan.members.desired.FederationSnapshot;
 import dev.portolan.members.observe.BlockingPod;
 import dev.portolan.members.observe.MemberView;
 import dev.portolan.members.observe.WorkloadReport;
-import dev.portolan.members.report.FederationSnapshot;
 import dev.portolan.members.staging.StagedWorkload;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -15,15 +20,14 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.rollout.MemberProgress;
 import dev.portolan.model.rollout.Rollout;
 
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
  * Chooses the {@link BlockingPod}s of one member that must be deleted, because a staged rollout has
  * withdrawn their version. A pod of the version that an update starts from is left alone: it may be
- * recovering. No I/O; not thread-safe.
+ * recovering. No I/O; thread-safe for different copies.
  */
 final class ForcedRollback {
 
@@ -36,43 +40,43 @@ final class ForcedRollback {
         }
     }
 
-    private record Done(ResourceKey workload, String updateRevision, String pod) {}
+    private record Done(String updateRevision, String pod) {}
 
     private final CopyInspector inspector;
 
     /** A pod that comes back at its old revision would otherwise be deleted without end. */
-    private final Set<Done> done = new HashSet<>();
+    private final SetMultimap<CopyKey, Done> done =
+            Multimaps.synchronizedSetMultimap(HashMultimap.create());
 
     ForcedRollback(FederationUid federation) {
         inspector = new CopyInspector(federation);
     }
 
-    List<Deletion> plan(FederationSnapshot snapshot, MemberCluster member, MemberView view) {
-        inspector.startPass();
-        done.removeIf(past -> !past.updateRevision().equals(updateRevision(view, past.workload())));
-        List<Deletion> deletions = new ArrayList<>();
-        snapshot.staging()
-                .workloads()
-                .forEach((key, workload) -> {
-                    WorkloadReport report = view.workloads().get(key);
-                    if (report == null
-                            || report.containers().blocking().isEmpty()
-                            || !report.generationObserved()
-                            || !hasItsVersion(key, snapshot, member, view)) {
-                        return;
-                    }
-                    String revision = updateRevision(view, key);
-                    report.containers().blocking().stream()
-                            .filter(pod ->
-                                    pod.isAbandoned() || isRollingBack(workload, member.name()))
-                            .filter(pod -> !done.contains(new Done(key, revision, pod.name())))
-                            .forEach(pod -> deletions.add(new Deletion(key, revision, pod)));
-                });
-        return deletions;
+    List<Deletion> plan(
+            ResourceKey key, FederationSnapshot snapshot, MemberCluster member, MemberView view) {
+        String revision = updateRevision(view, key);
+        Set<Done> past = done.get(new CopyKey(member.name(), key));
+        past.removeIf(deleted -> !deleted.updateRevision().equals(revision));
+        Optional<StagedWorkload> workload = snapshot.staging().workload(key);
+        WorkloadReport report = view.workloads().get(key);
+        if (workload.isEmpty()
+                || report == null
+                || report.containers().blocking().isEmpty()
+                || !report.generationObserved()
+                || !hasItsVersion(key, snapshot, member, view)) {
+            return List.of();
+        }
+        return report.containers().blocking().stream()
+                .filter(pod -> pod.isAbandoned() || isRollingBack(workload.get(), member.name()))
+                .filter(pod -> !past.contains(new Done(revision, pod.name())))
+                .map(pod -> new Deletion(key, revision, pod))
+                .toList();
     }
 
-    void onDeleted(Deletion deletion) {
-        done.add(new Done(deletion.workload(), deletion.updateRevision(), deletion.pod().name()));
+    void onDeleted(ClusterName member, Deletion deletion) {
+        done.put(
+                new CopyKey(member, deletion.workload()),
+                new Done(deletion.updateRevision(), deletion.pod().name()));
     }
 
     /** Returns true if the copy is the one that the Rollout names, and may be written. */

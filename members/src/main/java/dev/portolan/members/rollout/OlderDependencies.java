@@ -1,7 +1,7 @@
 package dev.portolan.members.rollout;
 
 import dev.portolan.members.apply.DesiredObject;
-import dev.portolan.members.report.FederationSnapshot;
+import dev.portolan.members.desired.FederationSnapshot;
 import dev.portolan.members.staging.StagedWorkload;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.Placement;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /**
  * Completes the dependencies of the versions before the target. A version lists them for the
  * members of its time, and the Placement only for the newest overrides. After a failover to another
- * member, neither has the objects that an older override names there. No I/O; not thread-safe.
+ * member, neither has the objects that an older override names there. Pure.
  */
 record OlderDependencies(CopyInspector inspector) {
 

@@ -1,213 +1,195 @@
 package dev.portolan.members.rollout;
 
-import dev.portolan.members.FederationUid;
-import dev.portolan.members.connect.LoopDebouncer;
-import dev.portolan.members.connect.LoopSignal;
-import dev.portolan.members.observe.MemberStatusCache;
-import dev.portolan.members.report.FederationSnapshotCache;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Sets;
+
+import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
+import dev.portolan.members.desired.FederationChange;
+import dev.portolan.members.desired.FederationSnapshot;
+import dev.portolan.members.observe.LeaderContext;
+import dev.portolan.members.observe.MemberView;
+import dev.portolan.members.observe.ViewChange;
 import dev.portolan.members.staging.StagedWorkload;
 import dev.portolan.members.staging.Staging;
-import dev.portolan.model.control.EventSink;
-import dev.portolan.model.control.Leadership;
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.SkippedObjectReporter;
-import dev.portolan.model.control.Term;
-import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
-import dev.portolan.model.resource.StoreException;
-import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.ResourceStore.Subscription;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Write;
 import dev.portolan.model.rollout.Rollout;
+import dev.portolan.model.rollout.RolloutSnapshot;
 
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Map;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.Consumer;
 
 /**
- * The leader's loop that drives staged rollouts. It runs when the store or a member changes, and
- * when a soak time, deadline or window is due. Every write of a Rollout has a revision
- * precondition.
+ * Drives staged rollouts. It runs when a workload, its Rollout or its copies change, and when a
+ * soak time, deadline or window is due. Every write of a Rollout has a revision precondition.
+ *
+ * <p>A key is a template, a Rollout that may have lost its workload, or all snapshots of a
+ * namespace. The keys of one namespace must not run at once, because a snapshot is stored before
+ * the Rollout that names it.
  */
-public final class RolloutController {
+public final class RolloutController implements Reconciler<ResourceKey> {
     private static final Logger LOG = LoggerFactory.getLogger(RolloutController.class);
 
-    private static final Duration BATCH_DELAY = Duration.ofMillis(5);
-    private static final Duration MAX_DEBOUNCE = Duration.ofMillis(250);
-    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
-    private static final Duration RESYNC_INTERVAL = Duration.ofSeconds(30);
-
-    /** A namespace with more changes waits for the next pass, so that it delays no rollback. */
-    private static final int MAX_WRITES_PER_NAMESPACE = 16;
-
+    private final LeaderContext leader;
     private final RolloutWriter writer;
-    private final Leadership leadership;
-    private final EventSink events;
-    private final MemberStatusCache statusCache;
-    private final FederationSnapshotCache snapshots;
-    private final FederationUid federation;
-    private final InstantSource clock;
-    private final SkippedObjectReporter setAside;
-    private final LoopSignal signal = new LoopSignal();
-
-    // Only the thread in run() uses the rest.
-    private Optional<Term> term = Optional.empty();
-    private @Nullable RolloutReconciler reconciler;
-    private Set<ResourceKey> knownRollouts = Set.of();
-    private final Set<Namespace> toSweep = new HashSet<>();
-    private final Map<Namespace, ResourceKey> resumeAfter = new HashMap<>();
+    private final RolloutReconciler steps;
 
     /**
      * @param limitedStore the store under the storage quotas, for the snapshots of versions
      */
-    public RolloutController(
-            ResourceStore store,
-            ResourceStore limitedStore,
-            Leadership leadership,
-            EventSink events,
-            MemberStatusCache statusCache,
-            FederationSnapshotCache snapshots,
-            FederationUid federation,
-            InstantSource clock) {
-        this.writer = new RolloutWriter(store, limitedStore);
-        this.leadership = leadership;
-        this.events = events;
-        this.statusCache = statusCache;
-        this.snapshots = snapshots;
-        this.federation = federation;
-        this.clock = clock;
-        this.setAside =
+    public RolloutController(LeaderContext leader, ResourceStore limitedStore) {
+        this.leader = leader;
+        writer = new RolloutWriter(leader.store(), limitedStore);
+        var setAside =
                 new SkippedObjectReporter(
-                        events,
+                        leader.events(),
                         (key, cause) -> LOG.warn("event=set-aside object=\"{}\"", key, cause));
-        statusCache.addListener((_, _) -> signal.raise());
+        steps =
+                new RolloutReconciler(
+                        writer,
+                        new CopyInspector(leader.federation()),
+                        leader.events(),
+                        setAside,
+                        now());
     }
 
-    /** Requests a pass after a change in the store. */
-    public void wake() {
-        signal.raise();
+    @Override
+    public List<Subscription> subscribe(Consumer<ResourceKey> enqueue) {
+        return List.of(
+                leader.feed().subscribe(change -> onFederationChanged(change, enqueue)),
+                leader.views()
+                        .subscribe(change ->
+                                leader.feed()
+                                        .current()
+                                        .ifPresent(snapshot ->
+                                                onViewChanged(change, snapshot, enqueue))));
     }
 
-    /** Runs until it is interrupted. */
-    public void run() {
-        var debouncer = new LoopDebouncer(BATCH_DELAY, MAX_DEBOUNCE);
-        try {
-            while (true) {
-                debouncer.beforePass();
-                Instant wakeAt = tryPass();
-                debouncer.afterPass();
-                signal.await(Duration.between(clock.instant(), wakeAt).plusMillis(1));
+    private static void onFederationChanged(
+            FederationChange change, Consumer<ResourceKey> enqueue) {
+        Staging before = change.before().staging();
+        Staging after = change.after().staging();
+        for (ResourceKey template : after.changedSince(before)) {
+            enqueue.accept(template);
+            before.workload(template)
+                    .filter(_ -> after.workload(template).isEmpty())
+                    .ifPresent(former -> enqueue.accept(Rollout.key(former.placement().key())));
+        }
+        change.desired().stream().flatMap(after::templatesWith).forEach(enqueue);
+        for (ResourceKey key : change.objects()) {
+            if (key.type().equals(ResourceType.ROLLOUTS)) {
+                enqueue.accept(key);
             }
-        } catch (InterruptedException e) {
-            LOG.debug("event=rollouts-stopped");
-        }
-    }
-
-    /** Returns the latest time for the next pass. */
-    private Instant tryPass() {
-        Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
-        try {
-            followLeadership(now);
-            return reconciler == null ? now.plus(RESYNC_INTERVAL) : pass(reconciler, now);
-        } catch (StoreException e) {
-            LOG.warn(
-                    "event=rollout-not-written reason={} message=\"{}\"",
-                    e.reason(),
-                    e.getMessage());
-        } catch (RuntimeException e) {
-            LOG.error("event=rollout-failed", e);
-        }
-        snapshots.invalidate();
-        return now.plus(RETRY_DELAY);
-    }
-
-    private void followLeadership(Instant now) {
-        Optional<Term> current = leadership.leaderTerm();
-        if (!current.equals(term)) {
-            term = current;
-            reconciler =
-                    current.isEmpty()
-                            ? null
-                            : new RolloutReconciler(
-                                    writer, new CopyInspector(federation), events, setAside, now);
-            // An earlier leader may have stopped between a snapshot and its Rollout.
-            toSweep.add(Namespace.NONE);
-        }
-    }
-
-    private Instant pass(RolloutReconciler steps, Instant now) {
-        var pass = new RolloutReconciler.Pass(snapshots.get(), statusCache.all(), now);
-        Staging staging = pass.snapshot().staging();
-        steps.startPass(pass);
-        Instant wakeAt = now.plus(RESYNC_INTERVAL);
-        Map<Namespace, Integer> writes = new HashMap<>();
-        Map<Namespace, ResourceKey> done = new HashMap<>(resumeAfter);
-        resumeAfter.clear();
-        for (StagedWorkload workload : staging.workloads().values()) {
-            ResourceKey key = workload.template().key();
-            Namespace namespace = key.namespace();
-            ResourceKey last = done.get(namespace);
-            if (resumeAfter.containsKey(namespace) || (last != null && key.compareTo(last) <= 0)) {
-                wakeAt = now;
-                continue;
-            }
-            RolloutReconciler.Result result = reconcile(steps, workload, pass);
-            wakeAt = result.wakeAt().filter(wakeAt::isAfter).orElse(wakeAt);
-            if (result.attemptedWrite()
-                    && writes.merge(namespace, 1, Integer::sum) == MAX_WRITES_PER_NAMESPACE) {
-                resumeAfter.put(namespace, key);
+            if (RolloutSnapshot.isKey(key)
+                    || (key.type().equals(ResourceType.ROLLOUTS)
+                            && !versionsOf(key, change.before())
+                                    .equals(versionsOf(key, change.after())))) {
+                enqueue.accept(new ResourceKey(ResourceType.SECRETS, key.namespace(), ""));
             }
         }
-        toSweep.addAll(writes.keySet());
-        cleanUp(staging);
-        if (writes.isEmpty()) {
-            return wakeAt;
-        }
-        snapshots.invalidate();
-        return now;
-    }
-
-    private RolloutReconciler.Result reconcile(
-            RolloutReconciler steps, StagedWorkload workload, RolloutReconciler.Pass pass) {
-        try {
-            return workload.rule()
-                    .map(rule -> steps.reconcile(workload, rule, pass))
-                    .orElse(RolloutReconciler.Result.IDLE);
-        } catch (RuntimeException e) {
-            if (e instanceof StoreException failure && !RolloutWriter.isRefusal(failure)) {
-                throw e;
-            }
-            setAside.report(workload.template(), e);
-            return RolloutReconciler.Result.IDLE;
+        for (ClusterName member : change.members()) {
+            change.rerenderedIn(member).stream().flatMap(after::templatesWith).forEach(enqueue);
         }
     }
 
-    /** Deletes the Rollouts of workloads that are no longer staged, and unused snapshots. */
-    private void cleanUp(Staging staging) {
-        Set<ResourceKey> wanted =
-                staging.workloads().values().stream()
-                        .map(workload -> Rollout.key(workload.placement().key()))
-                        .collect(Collectors.toSet());
-        for (StoredObject rollout : staging.rollouts()) {
-            if (!wanted.contains(rollout.key())) {
-                writer.delete(rollout);
-                toSweep.add(rollout.key().namespace());
-            }
+    private static Optional<JsonNode> versionsOf(ResourceKey rollout, FederationSnapshot snapshot) {
+        return snapshot.objects()
+                .find(rollout)
+                .map(object -> object.content().at("status", "versions"));
+    }
+
+    private static void onViewChanged(
+            ViewChange change, FederationSnapshot snapshot, Consumer<ResourceKey> enqueue) {
+        Staging staging = snapshot.staging();
+        if (change.changes(
+                view ->
+                        List.of(
+                                view.health().ready(),
+                                view.health().acceptsWrites(),
+                                view.observed()))) {
+            staging.templates().stream()
+                    .filter(template ->
+                            snapshot.intents().membersOf(template).contains(change.member()))
+                    .forEach(enqueue);
         }
-        knownRollouts.stream()
-                .filter(key -> !wanted.contains(key))
-                .forEach(key -> toSweep.add(key.namespace()));
-        knownRollouts = wanted;
-        toSweep.forEach(writer::sweep);
-        toSweep.clear();
+        Sets.union(change.objects(), change.changedKeys(MemberView::problems)).stream()
+                .flatMap(staging::templatesWith)
+                .forEach(enqueue);
+    }
+
+    @Override
+    public ReconcileResult reconcile(ResourceKey key) {
+        if (key.type().equals(ResourceType.SECRETS)) {
+            writer.sweep(key.namespace());
+            return ReconcileResult.DONE;
+        }
+        return leader.feed()
+                .current()
+                .map(snapshot ->
+                        key.type().equals(ResourceType.ROLLOUTS)
+                                ? deleteIfUnused(key, snapshot)
+                                : advance(key, snapshot))
+                .orElse(ReconcileResult.DONE);
+    }
+
+    private static ReconcileResult deleteIfUnused(ResourceKey key, FederationSnapshot snapshot) {
+        boolean isUsed =
+                snapshot.placements()
+                        .find(Rollout.placementKey(key))
+                        .flatMap(placed -> snapshot.staging().workload(placed.workload()))
+                        .isPresent();
+        return ReconcileResult.write(
+                snapshot
+                        .objects()
+                        .find(key)
+                        .filter(_ -> !isUsed)
+                        .<Write>map(rollout -> Write.delete(key, rollout.revision()))
+                        .stream()
+                        .toList());
+    }
+
+    private ReconcileResult advance(ResourceKey key, FederationSnapshot snapshot) {
+        StagedWorkload workload = snapshot.staging().workload(key).orElse(null);
+        if (workload == null) {
+            steps.forget(key);
+            return ReconcileResult.DONE;
+        }
+        if (workload.rule().isEmpty()
+                || leader.isOutdated(snapshot, Rollout.key(workload.placement().key()))) {
+            return ReconcileResult.DONE;
+        }
+        Instant now = now();
+        RolloutReconciler.Result result =
+                steps.reconcile(
+                        workload,
+                        workload.rule().get(),
+                        new RolloutReconciler.Pass(snapshot, leader.views().all(), now));
+        // An edit that waits may have met a full namespace.
+        return result.wakeAt()
+                .map(time -> Duration.between(now, time).plusMillis(1))
+                .map(delay -> Collections.min(List.of(delay, leader.options().resyncInterval())))
+                .or(() ->
+                        Optional.of(leader.options().resyncInterval())
+                                .filter(_ -> workload.isEdited()))
+                .map(ReconcileResult::after)
+                .orElse(ReconcileResult.DONE);
+    }
+
+    private Instant now() {
+        return leader.clock().instant().truncatedTo(ChronoUnit.MILLIS);
     }
 }

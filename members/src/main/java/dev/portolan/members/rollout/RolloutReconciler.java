@@ -1,7 +1,7 @@
 package dev.portolan.members.rollout;
 
+import dev.portolan.members.desired.FederationSnapshot;
 import dev.portolan.members.observe.MemberView;
-import dev.portolan.members.report.FederationSnapshot;
 import dev.portolan.members.rollout.RolloutInput.Edit;
 import dev.portolan.members.staging.StagedWorkload;
 import dev.portolan.members.staging.StoredVersion;
@@ -13,6 +13,7 @@ import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.RolloutRule;
 import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.rollout.Rollout;
 import dev.portolan.model.rollout.WorkloadVersion;
@@ -29,16 +30,17 @@ import java.util.stream.Stream;
 
 /**
  * Takes one staged workload through one step: turns an edit into a version, asks {@link
- * RolloutDecider}, and stores the result. It lasts for one term of leadership. Not thread-safe.
+ * RolloutDecider}, and stores the result. It lasts for one term of leadership. Thread-safe for
+ * different namespaces.
  */
 final class RolloutReconciler {
     private static final Logger LOG = LoggerFactory.getLogger(RolloutReconciler.class);
 
-    /** The state of the federation that one pass works from. */
+    /** The state of the federation that one step works from. */
     record Pass(FederationSnapshot snapshot, Map<ClusterName, MemberView> views, Instant now) {}
 
     /**
-     * @param attemptedWrite whether the pass's view of the Rollout is now out of date
+     * @param attemptedWrite whether the step's view of the Rollout is now out of date
      */
     record Result(boolean attemptedWrite, Optional<Instant> wakeAt) {
         static final Result IDLE = new Result(false, Optional.empty());
@@ -64,9 +66,9 @@ final class RolloutReconciler {
         this.leaderSince = leaderSince;
     }
 
-    void startPass(Pass pass) {
-        inspector.startPass();
-        edits.retain(pass.snapshot().staging().workloads().keySet());
+    /** Drops what is known of a workload that is no longer staged. */
+    void forget(ResourceKey workload) {
+        edits.forget(workload);
     }
 
     Result reconcile(StagedWorkload workload, RolloutRule rule, Pass pass) {
@@ -119,7 +121,7 @@ final class RolloutReconciler {
                     status = status.withVersion(amendedTarget(workload, pass));
                 }
             } catch (StoreException | DocumentException e) {
-                if (e instanceof StoreException failure && !RolloutWriter.isRefusal(failure)) {
+                if (e instanceof StoreException failure && !failure.isRefusal()) {
                     throw e;
                 }
                 // The version that is under way must still be judged, and rolled back.

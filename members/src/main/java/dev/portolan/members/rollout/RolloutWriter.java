@@ -11,7 +11,6 @@ import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.SystemObjects;
 import dev.portolan.model.resource.Write;
@@ -34,12 +33,6 @@ import java.util.Set;
  */
 record RolloutWriter(ResourceStore store, ResourceStore limitedStore) {
     private static final String API_VERSION = ResourceType.PORTOLAN_GROUP + "/v1alpha1";
-
-    /** Returns true if a write has failed because of its own size, and not of the store's state. */
-    static boolean isRefusal(StoreException failure) {
-        return failure.reason() == StoreException.Reason.QUOTA_EXCEEDED
-                || failure.reason() == StoreException.Reason.TOO_LARGE;
-    }
 
     /** Stores the snapshots that do not exist yet. Their names determine their content. */
     void save(Namespace namespace, VersionSnapshots version, Instant now) {
@@ -94,7 +87,7 @@ record RolloutWriter(ResourceStore store, ResourceStore limitedStore) {
         var _ = store.write(Write.delete(object.key(), object.revision()));
     }
 
-    /** Deletes the unused snapshots of one namespace or, for {@link Namespace#NONE}, of all. */
+    /** Deletes the unused snapshots of a namespace. */
     void sweep(Namespace namespace) {
         List<StoredObject> snapshots =
                 store.list(ResourceType.SECRETS, namespace, ReadConsistency.LOCAL).items().stream()

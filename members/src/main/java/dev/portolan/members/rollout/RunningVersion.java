@@ -2,14 +2,15 @@ package dev.portolan.members.rollout;
 
 import dev.portolan.members.apply.ContentPins;
 import dev.portolan.members.apply.DesiredObject;
-import dev.portolan.members.apply.DesiredState;
+import dev.portolan.members.apply.DesiredObjectBuilder;
 import dev.portolan.members.apply.OverrideFailure;
-import dev.portolan.members.apply.PolicyOverrides;
+import dev.portolan.members.apply.PlacedWorkload;
+import dev.portolan.members.desired.FederationSnapshot;
 import dev.portolan.members.observe.MemberView;
-import dev.portolan.members.report.FederationSnapshot;
 import dev.portolan.members.staging.StagedWorkload;
 import dev.portolan.members.staging.VersionContent;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
@@ -97,21 +98,21 @@ final class RunningVersion {
         return objects.apply(workload.placement().key())
                 .map(object -> Placement.read(object.content()))
                 .flatMap(placement -> {
-                    List<Placement> one = List.of(placement);
-                    DesiredState state =
-                            PolicyOverrides.addTo(
-                                    DesiredState.of(one, List.of(), objects),
-                                    one,
-                                    List.of(),
-                                    objects);
-                    return Optional.ofNullable(state.byKey().get(workload.template().key()))
+                    var built =
+                            PersistentMap.copyOf(
+                                    new DesiredObjectBuilder(objects)
+                                            .buildAll(
+                                                    List.of(
+                                                            PlacedWorkload.of(
+                                                                    placement, List.of()))));
+                    return built.find(workload.template().key())
                             .map(desired ->
                                     new Found(
                                             VersionContent.of(
                                                     desired,
                                                     placement.spec().dependencies(),
                                                     List.of(),
-                                                    state,
+                                                    built::find,
                                                     objects),
                                             placement.spec().dependencies()));
                 });

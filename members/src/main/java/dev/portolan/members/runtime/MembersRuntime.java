@@ -1,34 +1,51 @@
 package dev.portolan.members.runtime;
 
 import dev.portolan.controller.Controller;
+import dev.portolan.controller.Controller.Concurrency;
+import dev.portolan.controller.ControllerRuntime;
+import dev.portolan.controller.Listeners;
+import dev.portolan.controller.Reconciler;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
+import dev.portolan.members.apply.CopyKey;
+import dev.portolan.members.apply.KeptDeletions;
+import dev.portolan.members.apply.ManifestApplier;
 import dev.portolan.members.apply.MemberWriteObserver;
-import dev.portolan.members.connect.LoopDebouncer;
+import dev.portolan.members.connect.LoopSignal;
 import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.MemberConnectionRegistry;
-import dev.portolan.members.connect.StoreChangeSignal;
 import dev.portolan.members.connect.TokenRenewal;
+import dev.portolan.members.desired.FederationFeed;
 import dev.portolan.members.inventory.ClusterProfilePublisher;
 import dev.portolan.members.observe.ClusterIdentities;
+import dev.portolan.members.observe.LeaderContext;
 import dev.portolan.members.observe.MemberStatusCache;
 import dev.portolan.members.observe.MemberWorkloads;
+import dev.portolan.members.propagate.CopyReconciler;
+import dev.portolan.members.propagate.DerivedObjectsReconciler;
+import dev.portolan.members.propagate.ExportReporter;
 import dev.portolan.members.pull.AgentTunnels;
-import dev.portolan.members.report.FederationSnapshotCache;
 import dev.portolan.members.report.MemberStatusReporter;
+import dev.portolan.members.report.ServiceImportReporter;
+import dev.portolan.members.report.ServiceReporter;
+import dev.portolan.members.report.TemplateStatusReporter;
+import dev.portolan.members.rollout.BlockingPodRemover;
 import dev.portolan.members.rollout.RolloutController;
 import dev.portolan.members.view.MemberLink;
-import dev.portolan.model.autoscale.Autoscaler;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
+import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
-import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.model.resource.WatchListener;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,119 +55,179 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 
 /**
  * The entry point of member cluster management on a control node. Every node keeps connections to
- * all members. The leader also runs a {@link MemberSession} for each member, and reports status.
- * {@link #close} stops the threads and waits for them.
+ * all members. The leader also runs a {@link MemberSession} for each member, and the controllers
+ * that observe, propagate, report status and stage rollouts. {@link #close} stops the threads and
+ * waits for them.
  */
 public final class MembersRuntime implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MembersRuntime.class);
-    private static final Duration MAX_DEBOUNCE = Duration.ofMillis(250);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
-    /** Resource types that change often and do not affect any member. */
-    private static final Set<ResourceType> IGNORED_TYPES =
-            Set.of(ResourceType.EVENTS, ResourceType.LEASES);
+    /** The time in which a member's watch events join one observation. */
+    private static final Duration OBSERVATION_DELAY = Duration.ofMillis(20);
 
-    private final FederationUid federation;
-    private final MembersOptions options;
+    /** The time in which the changes in several members join one status. */
+    private static final Duration STATUS_DELAY = Duration.ofMillis(50);
+
+    /** Writes to the store that run at once, and so share an fsync. */
+    private static final Concurrency STORE_WRITERS = Concurrency.shared(8);
+
+    private final ResourceStore store;
     private final Leadership leadership;
     private final EventSink events;
-    private final MemberWriteObserver writes;
+    private final FederationUid federation;
+    private final MembersOptions options;
     private final InstantSource clock;
     private final MemberClientFactory clients;
     private final AgentTunnels tunnels;
     private final MemberConnectionRegistry connections;
     private final ClusterIdentities identities;
-    private final FederationSnapshotCache snapshots;
+    private final KeptDeletions deletions = new KeptDeletions();
     private final MemberStatusCache statusCache = new MemberStatusCache();
     private final Map<ClusterName, MemberSession> sessions = new ConcurrentHashMap<>();
+    private final Listeners<ClusterName> cacheChanges = new Listeners<>();
     private final Map<ClusterName, String> unusableMessages = new HashMap<>();
-    private final SessionWaker waker = new SessionWaker(sessions, statusCache);
-    private final StoreChangeSignal storeChanges;
-    private final MemberStatusReporter reporter;
-    private final ResourceStore store;
-    private final List<Thread> loops = new CopyOnWriteArrayList<>();
-    private volatile Optional<RolloutController> rollouts = Optional.empty();
+    private final LoopSignal refreshSignal = new LoopSignal();
+    private final Thread refreshing;
+    private final ControllerRuntime controllers;
+
+    /** The context of the latest term, while this node leads. Guarded by this. */
+    private final NavigableMap<Term, LeaderContext> contexts = new TreeMap<>();
 
     private MembersRuntime(
-            ResourceStore store,
-            Leadership leadership,
-            EventSink events,
+            ControllerRuntime.Ports ports,
+            ResourceStore limitedStore,
             MemberWriteObserver writes,
             MembersOptions options,
             FederationUid federation,
             InstantSource clock) {
-        this.store = store;
+        store = ports.store();
+        leadership = ports.leadership();
+        events = ports.events();
         this.federation = federation;
         this.options = options;
-        this.leadership = leadership;
-        this.events = events;
-        this.writes = writes;
         this.clock = clock;
         clients = new MemberClientFactory(options.requestTimeout());
         tunnels = new AgentTunnels(clients.vertx());
         connections = new MemberConnectionRegistry(store, clients, tunnels::proxyFor, options);
         identities = new ClusterIdentities(store);
-        snapshots = new FederationSnapshotCache(store);
-        storeChanges = new StoreChangeSignal(store, List.of(), this::isRelevant);
-        reporter =
-                new MemberStatusReporter(
-                        store,
-                        leadership,
-                        events,
-                        statusCache,
-                        snapshots,
-                        federation,
-                        options,
-                        clock);
-        leadership.onChange(() -> {
-            waker.invalidate();
-            storeChanges.raise();
-        });
-        statusCache.addListener(waker::onViewChanged);
-        loops.addAll(
-                List.of(
-                        Thread.ofVirtual().name("members-changes").start(this::watchStore),
-                        Thread.ofVirtual().name("members-reporter").start(reporter::run)));
+        leadership.onChange(refreshSignal::raise);
+        refreshing = Thread.ofVirtual().name("members-changes").start(this::followStore);
+        controllers = ControllerRuntime.start(ports, leaderControllers(limitedStore, writes));
     }
 
-    /** Starts the background threads and returns without waiting for any member. */
+    /**
+     * Starts the background threads and returns without waiting for any member.
+     *
+     * @param limitedStore the store under the storage quotas, for the snapshots of staged versions
+     */
     public static MembersRuntime start(
-            ResourceStore store,
-            Leadership leadership,
-            EventSink events,
+            ControllerRuntime.Ports ports,
+            ResourceStore limitedStore,
             MemberWriteObserver writes,
             MembersOptions options,
             FederationUid federation,
             InstantSource clock) {
-        return new MembersRuntime(store, leadership, events, writes, options, federation, clock);
+        return new MembersRuntime(ports, limitedStore, writes, options, federation, clock);
     }
 
-    /**
-     * Starts the controller of staged rollouts. Without it, no staged workload changes.
-     *
-     * @param limitedStore the store under the storage quotas, for the snapshots of versions
-     */
-    public void startRollouts(ResourceStore limitedStore) {
-        var controller =
-                new RolloutController(
-                        store,
-                        limitedStore,
-                        leadership,
-                        events,
-                        statusCache,
-                        snapshots,
-                        federation,
-                        clock);
-        rollouts = Optional.of(controller);
-        loops.add(Thread.ofVirtual().name("members-rollouts").start(controller::run));
+    private List<Controller<?>> leaderControllers(
+            ResourceStore limitedStore, MemberWriteObserver writes) {
+        return List.of(
+                FederationFeed.controller(term -> contextOf(term).feed(), deletions),
+                ofMembers(
+                                "observation",
+                                term ->
+                                        new ObservationReconciler(
+                                                contextOf(term), sessions, cacheChanges))
+                        .withBatchDelay(OBSERVATION_DELAY),
+                ofMembers(
+                        "derived-objects",
+                        term ->
+                                new DerivedObjectsReconciler(
+                                        contextOf(term),
+                                        member -> connections.connection(member).catalog())),
+                ofCopies(
+                        "copies",
+                        term ->
+                                new CopyReconciler(
+                                        contextOf(term),
+                                        new ManifestApplier(
+                                                connections::connection,
+                                                federation,
+                                                () -> leadership.leaderTerm().filter(term::equals),
+                                                writes),
+                                        connections::subscribe)),
+                ofCopies(
+                        "export-status",
+                        term -> new ExportReporter(contextOf(term), connections::connection)),
+                ofCopies(
+                        "blocking-pods",
+                        term ->
+                                new BlockingPodRemover(
+                                        contextOf(term), term, connections::connection, writes)),
+                ofMembers("member-status", term -> new MemberStatusReporter(contextOf(term))),
+                Controller.of(
+                                "template-status",
+                                STORE_WRITERS,
+                                term -> new TemplateStatusReporter(contextOf(term)))
+                        .withBatchDelay(STATUS_DELAY),
+                Controller.of(
+                        "member-services",
+                        STORE_WRITERS,
+                        term -> new ServiceReporter(contextOf(term))),
+                Controller.of(
+                        "service-imports",
+                        STORE_WRITERS,
+                        term -> new ServiceImportReporter(contextOf(term))),
+                Controller.of(
+                        "rollouts",
+                        Concurrency.PER_NAMESPACE,
+                        term -> new RolloutController(contextOf(term), limitedStore)));
+    }
+
+    private static Controller<ClusterName> ofMembers(
+            String name, Function<Term, Reconciler<ClusterName>> reconcilers) {
+        return Controller.of(name, Concurrency.PER_KEY, MemberCluster::key, reconcilers);
+    }
+
+    private Controller<CopyKey> ofCopies(
+            String name, Function<Term, Reconciler<CopyKey>> reconcilers) {
+        return Controller.of(
+                        name,
+                        Concurrency.shared(options.maxConcurrentWrites()),
+                        CopyKey::object,
+                        reconcilers)
+                .partitionedBy(CopyKey::member);
+    }
+
+    private synchronized LeaderContext contextOf(Term term) {
+        contexts.headMap(term).clear();
+        return contexts.computeIfAbsent(
+                term,
+                _ ->
+                        new LeaderContext(
+                                store,
+                                events,
+                                new FederationFeed(),
+                                statusCache,
+                                new MemberStatusCache(),
+                                federation,
+                                options,
+                                clock));
+    }
+
+    private synchronized void forgetEndedTerms() {
+        contexts.keySet().retainAll(leadership.leaderTerm().stream().toList());
     }
 
     /** Returns the controllers that publish the members' profiles and renew their tokens. */
@@ -175,22 +252,8 @@ public final class MembersRuntime implements AutoCloseable {
     public Map<ClusterName, MemberWorkloads> workloads() {
         Map<ClusterName, MemberWorkloads> workloads = new HashMap<>();
         sessions.forEach((name, session) ->
-                session.workloads().ifPresent(found -> workloads.put(name, found)));
+                session.observer().workloads().ifPresent(found -> workloads.put(name, found)));
         return workloads;
-    }
-
-    private boolean isRelevant(WatchEvent event) {
-        boolean relevant =
-                !IGNORED_TYPES.contains(event.object().key().type())
-                        && !Autoscaler.isFederated(event.object());
-        if (relevant) {
-            snapshots.onStoreEvent(event);
-        }
-        if (relevant && event.type() == WatchEvent.Type.DELETED) {
-            waker.invalidate(); // any member may retain a claim or a Job until its template is
-            // deleted
-        }
-        return relevant;
     }
 
     /** Returns the tunnels of members in pull mode. */
@@ -198,32 +261,59 @@ public final class MembersRuntime implements AutoCloseable {
         return tunnels;
     }
 
-    private void watchStore() {
-        var debouncer = new LoopDebouncer(Duration.ZERO, MAX_DEBOUNCE);
+    /**
+     * Follows the store on every node, for the connections and the deletions that a new leader must
+     * know.
+     */
+    private void followStore() {
         try {
             while (true) {
-                storeChanges.await(options.resyncInterval());
-                debouncer.beforePass();
-                snapshots.invalidate();
-                refresh();
-                debouncer.afterPass();
+                var listener = new StoreListener();
+                try (var _ = store.watch(List.of(), Namespace.NONE, store.revision(), listener)) {
+                    while (!listener.isClosed) {
+                        refresh();
+                        refreshSignal.await(options.resyncInterval());
+                    }
+                } catch (StoreException e) {
+                    LOG.warn(
+                            "event=members-not-refreshed reason={} message=\"{}\"",
+                            e.reason(),
+                            e.getMessage());
+                    Thread.sleep(options.initialBackoff());
+                }
             }
         } catch (InterruptedException e) {
             LOG.debug("event=members-stopped");
         }
     }
 
+    private final class StoreListener implements WatchListener {
+        volatile boolean isClosed;
+
+        @Override
+        public void onEvents(List<WatchEvent> changes) {
+            for (WatchEvent event : changes) {
+                deletions.onStoreEvent(event, key -> store.get(key, ReadConsistency.LOCAL));
+                if (connections.isAffectedBy(event)) {
+                    refreshSignal.raise();
+                }
+            }
+        }
+
+        @Override
+        public void onClosed(StoreException reason) {
+            isClosed = true;
+            refreshSignal.raise();
+        }
+    }
+
     private void refresh() {
         try {
             connections.refresh(this::endSession);
-            if (leadership.leaderTerm().isPresent()) {
-                reconcileSessions();
-                waker.onStoreChanged(snapshots.get());
-                reporter.wake();
-                rollouts.ifPresent(RolloutController::wake);
-            } else {
-                stopLeading();
-            }
+            leadership
+                    .leaderTerm()
+                    .map(this::contextOf)
+                    .ifPresentOrElse(this::reconcileSessions, this::stopLeading);
         } catch (StoreException e) {
             LOG.warn(
                     "event=members-not-refreshed reason={} message=\"{}\"",
@@ -234,7 +324,7 @@ public final class MembersRuntime implements AutoCloseable {
         }
     }
 
-    private void reconcileSessions() {
+    private void reconcileSessions(LeaderContext leader) {
         Set<ClusterName> removed = new TreeSet<>(statusCache.all().keySet());
         removed.addAll(sessions.keySet());
         removed.removeAll(connections.names());
@@ -242,43 +332,32 @@ public final class MembersRuntime implements AutoCloseable {
         for (ClusterName name : connections.names()) {
             switch (connections.find(name).orElseThrow()) {
                 case MemberConnectionRegistry.Open(MemberConnection connection, var _) ->
-                        ensureSession(name, connection);
-                case MemberConnectionRegistry.Unusable failure -> markUnusable(name, failure);
+                        ensureSession(name, connection, leader);
+                case MemberConnectionRegistry.Unusable failure ->
+                        markUnusable(name, failure, leader);
             }
         }
     }
 
-    private void ensureSession(ClusterName name, MemberConnection connection) {
+    private void ensureSession(
+            ClusterName name, MemberConnection connection, LeaderContext leader) {
         unusableMessages.remove(name);
-        sessions.computeIfAbsent(
-                name,
-                _ ->
-                        new MemberSession(
-                                        connection,
-                                        statusCache,
-                                        snapshots,
-                                        federation,
-                                        identities,
-                                        options,
-                                        leadership,
-                                        events,
-                                        writes,
-                                        clock)
-                                .start());
+        if (!sessions.containsKey(name)) {
+            sessions.put(
+                    name,
+                    new MemberSession(
+                            connection, leader, identities, () -> cacheChanges.publish(name)));
+            cacheChanges.publish(name);
+        }
     }
 
-    private void markUnusable(ClusterName name, MemberConnectionRegistry.Unusable failure) {
+    private void markUnusable(
+            ClusterName name, MemberConnectionRegistry.Unusable failure, LeaderContext leader) {
         endSession(name);
         statusCache.setUnusable(name, failure.reason(), failure.message());
         if (!failure.message().equals(unusableMessages.put(name, failure.message()))) {
-            var member = snapshots.get().members().get(name);
-            if (member != null) {
-                events.record(
-                        member.object(),
-                        EventSink.Severity.Warning,
-                        failure.reason().name(),
-                        failure.message());
-            }
+            leader.recordOnMember(
+                    name, EventSink.Severity.Warning, failure.reason().name(), failure.message());
         }
     }
 
@@ -296,6 +375,7 @@ public final class MembersRuntime implements AutoCloseable {
     }
 
     private void stopLeading() {
+        forgetEndedTerms();
         for (ClusterName name : statusCache.all().keySet()) {
             removeMember(name);
         }
@@ -306,17 +386,15 @@ public final class MembersRuntime implements AutoCloseable {
 
     @Override
     public void close() {
-        loops.forEach(Thread::interrupt);
-        for (Thread loop : loops) {
-            try {
-                if (!loop.join(CLOSE_TIMEOUT)) {
-                    LOG.warn("event=members-stop-slow loop={}", loop.getName());
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
+        controllers.close();
+        refreshing.interrupt();
+        try {
+            if (!refreshing.join(CLOSE_TIMEOUT)) {
+                LOG.warn("event=members-stop-slow loop={}", refreshing.getName());
             }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
-        storeChanges.close();
         stopLeading();
         connections.close();
         clients.close();

@@ -4,16 +4,13 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 
 import dev.portolan.members.apply.DesiredObject;
-import dev.portolan.members.apply.DesiredState;
+import dev.portolan.members.apply.PlacedWorkload;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.RolloutRule;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
-import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.rollout.Rollout;
@@ -21,18 +18,14 @@ import dev.portolan.model.rollout.Rollout;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.Function;
 
-/**
- * Finds the staged workloads. Create it after reading the templates: the store is not read
- * atomically, and an edit must never be seen without the rollout rule that preceded it.
- */
+/** Decides whether a workload is staged, and reads its versions. Pure. */
 final class StagedWorkloadReader {
     private static final Logger LOG = LoggerFactory.getLogger(StagedWorkloadReader.class);
 
@@ -45,49 +38,39 @@ final class StagedWorkloadReader {
 
     private record Policy(PlacementPolicy placing, Optional<RolloutRule> rollout) {}
 
-    private final ResourceStore store;
-    private final Map<Namespace, List<Policy>> staging = new HashMap<>();
-    private final Map<ResourceKey, StoredObject> rollouts = new HashMap<>();
+    private final Function<ResourceKey, Optional<StoredObject>> objects;
+    private final Function<ResourceKey, Optional<DesiredObject>> unstaged;
 
-    StagedWorkloadReader(ResourceStore store) {
-        this.store = store;
-        Stream.concat(
-                        list(ResourceType.PLACEMENT_POLICIES),
-                        list(ResourceType.CLUSTER_PLACEMENT_POLICIES))
-                .filter(object -> object.content().has("spec", "rollout"))
-                .flatMap(object -> decode(object).stream())
-                .forEach(policy ->
-                        staging.computeIfAbsent(
-                                        policy.placing().namespace(), _ -> new ArrayList<>())
-                                .add(policy));
-        list(ResourceType.ROLLOUTS).forEach(object -> rollouts.put(object.key(), object));
+    /**
+     * @param unstaged looks up the newest templates with their overrides
+     */
+    StagedWorkloadReader(
+            Function<ResourceKey, Optional<StoredObject>> objects,
+            Function<ResourceKey, Optional<DesiredObject>> unstaged) {
+        this.objects = objects;
+        this.unstaged = unstaged;
     }
 
-    Map<ResourceKey, StoredObject> rollouts() {
-        return rollouts;
-    }
-
-    boolean isUnused() {
-        return staging.isEmpty() && rollouts.isEmpty();
-    }
-
-    Optional<StagedWorkload> read(Placement placement, DesiredState state) {
-        DesiredObject desired = state.byKey().get(DesiredState.workloadKey(placement, List.of()));
+    /**
+     * @param stagingPolicies the policies with a rollout rule that may select the workload
+     */
+    Optional<StagedWorkload> read(PlacedWorkload placed, List<StoredObject> stagingPolicies) {
+        Placement placement = placed.placement();
+        DesiredObject desired = unstaged.apply(placed.workload()).orElse(null);
         if (desired == null || !STAGED_TYPES.contains(desired.key().type())) {
             return Optional.empty();
         }
         Document template = desired.template().content();
-        Optional<StoredObject> stored =
-                Optional.ofNullable(rollouts.get(Rollout.key(placement.key())));
-        List<Policy> candidates = new ArrayList<>(staging.getOrDefault(Namespace.NONE, List.of()));
-        candidates.addAll(staging.getOrDefault(placement.namespace(), List.of()));
+        Optional<StoredObject> stored = objects.apply(Rollout.key(placement.key()));
+        List<Policy> candidates =
+                stagingPolicies.stream().flatMap(policy -> decode(policy).stream()).toList();
         if (candidates.isEmpty() && stored.isEmpty()) {
             return Optional.empty();
         }
         Optional<Policy> own =
                 placement
                         .policyKey()
-                        .flatMap(this::get)
+                        .flatMap(objects)
                         .flatMap(StagedWorkloadReader::decode)
                         .filter(policy -> policy.placing().selects(template));
         boolean isMovingToStagingPolicy =
@@ -112,8 +95,8 @@ final class StagedWorkloadReader {
                                 desired,
                                 placement.spec().dependencies(),
                                 versions.values(),
-                                state,
-                                this::get),
+                                unstaged,
+                                objects),
                         stored,
                         rollout,
                         versions));
@@ -139,7 +122,7 @@ final class StagedWorkloadReader {
             rollout.status()
                     .versions()
                     .forEach(version ->
-                            VersionSnapshots.load(version, rollout.namespace(), this::get)
+                            VersionSnapshots.load(version, rollout.namespace(), objects)
                                     .ifPresent(loaded -> versions.put(version.number(), loaded)));
             return Optional.of(rollout);
         } catch (DocumentException e) {
@@ -170,13 +153,5 @@ final class StagedWorkloadReader {
                 "event=object-unreadable object=\"{}\" reason=\"{}\"",
                 object.key(),
                 cause.getMessage());
-    }
-
-    Optional<StoredObject> get(ResourceKey key) {
-        return store.get(key, ReadConsistency.LOCAL);
-    }
-
-    private Stream<StoredObject> list(ResourceType type) {
-        return store.list(type, Namespace.NONE, ReadConsistency.LOCAL).items().stream();
     }
 }

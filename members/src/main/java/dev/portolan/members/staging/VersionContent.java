@@ -6,7 +6,6 @@ import com.google.common.collect.Sets;
 
 import dev.portolan.members.apply.ContentPins.Pin;
 import dev.portolan.members.apply.DesiredObject;
-import dev.portolan.members.apply.DesiredState;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.OverrideResult;
@@ -97,13 +96,13 @@ public record VersionContent(Part workload, SortedMap<ResourceKey, Part> configu
             DesiredObject workload,
             List<Placement.Dependency> dependencies,
             Collection<StoredVersion> known,
-            DesiredState state,
+            Function<ResourceKey, Optional<DesiredObject>> desired,
             Function<ResourceKey, Optional<StoredObject>> objects) {
         Part own = Part.of(workload);
         // The Placement lists a new dependency a moment later than the template does.
         Function<ResourceKey, Optional<Part>> newest =
                 key ->
-                        Optional.ofNullable(state.byKey().get(key))
+                        desired.apply(key)
                                 .map(Part::of)
                                 .or(() ->
                                         objects.apply(key)

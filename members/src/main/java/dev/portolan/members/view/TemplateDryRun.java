@@ -1,7 +1,7 @@
 package dev.portolan.members.view;
 
 import dev.portolan.members.ManagedMetadata;
-import dev.portolan.members.apply.ApplyPlan;
+import dev.portolan.members.apply.CopyPlan;
 import dev.portolan.members.apply.DesiredObject;
 import dev.portolan.members.apply.OverrideFailure;
 import dev.portolan.members.apply.StorageClassMap;
@@ -64,7 +64,7 @@ final class TemplateDryRun implements MemberDryRun {
         try (JsonResponse existing = link.get(path)) {
             if (existing.isSuccess()) {
                 Optional<String> refusal =
-                        new ApplyPlan.Apply(key, copy, "dry run", Optional.empty(), false)
+                        new CopyPlan.Apply(key, copy, "dry run", Optional.empty(), false)
                                 .reasonToRefuse(
                                         existing.document(), adoptionScope(share.cluster()));
                 if (refusal.isPresent()) {

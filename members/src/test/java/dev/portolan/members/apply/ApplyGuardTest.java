@@ -92,7 +92,7 @@ class ApplyGuardTest {
      */
     private static ApplyGuard guard(ResourceType type, Document body, boolean adoptionAllowed) {
         return new ApplyGuard(
-                new ApplyPlan.Apply(
+                new CopyPlan.Apply(
                         stored(type, body, 35).key(),
                         stamped(body, FEDERATION, 35),
                         "new",

@@ -11,10 +11,12 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** The desired and live state from which tests plan for the member {@code fra}. */
@@ -24,7 +26,6 @@ abstract class ApplyPlannerFixture {
     static final ResourceKey WEB = key(ResourceType.DEPLOYMENTS, "web");
     static final ResourceKey SETTINGS = key(ResourceType.CONFIG_MAPS, "settings");
 
-    final ApplyPlanner planner = new ApplyPlanner(FEDERATION);
     final Map<ResourceKey, DesiredObject> desiredObjects = new HashMap<>();
     final Map<ResourceKey, Document> liveObjects = new HashMap<>();
     final Map<ResourceKey, Document> derived = new HashMap<>();
@@ -59,7 +60,7 @@ abstract class ApplyPlannerFixture {
 
     ApplyContext context() {
         DesiredState desiredState =
-                new DesiredState(desiredObjects, _ -> templatesExist, namespaces, Map.of(), holds);
+                TestDesiredStates.of(desiredObjects.values(), this::template, holds);
         Set<ResourceType> synced = desiredState.types();
         return new ApplyContext(
                 aCluster("fra").build(),
@@ -73,7 +74,16 @@ abstract class ApplyPlannerFixture {
     }
 
     ApplyPlan plan() {
-        return planner.plan(context(), Map.of());
+        return ApplyPlan.of(context(), Map.of());
+    }
+
+    private Optional<StoredObject> template(ResourceKey key) {
+        if (key.type().equals(ResourceType.NAMESPACES)) {
+            return Optional.ofNullable(namespaces.get(Namespace.of(key.name())));
+        }
+        return templatesExist && !key.type().equals(ResourceType.CUSTOM_RESOURCE_DEFINITIONS)
+                ? Optional.of(StoredObject.derived(key, Revision.ZERO, Document.empty()))
+                : Optional.empty();
     }
 
     static ResourceKey key(ResourceType type, String name) {

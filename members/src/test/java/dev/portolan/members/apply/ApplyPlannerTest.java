@@ -39,7 +39,7 @@ class ApplyPlannerTest extends ApplyPlannerFixture {
         liveObjects.put(key(ResourceType.SECRETS, "bad"), broken);
         place(ResourceType.DEPLOYMENTS, deployment("web", 1), 1, FRA);
 
-        assertThat(plan().applies()).extracting(ApplyPlan.Apply::key).containsExactly(WEB);
+        assertThat(plan().applies()).extracting(CopyPlan.Apply::key).containsExactly(WEB);
         assertThat(plan().deletes()).isEmpty();
         assertThat(plan().waiting().get(key(ResourceType.SECRETS, "bad")))
                 .startsWith("is set aside");
@@ -58,10 +58,10 @@ class ApplyPlannerTest extends ApplyPlannerFixture {
     @Test
     void skipsNamespaceThatExceedsMemoryBudget() {
         place(ResourceType.DEPLOYMENTS, deployment("web", 1), 1, FRA);
-        holds = NamespaceHolds.of(Set.of(), desiredObjects.values(), 100_000);
+
         assertThat(plan().applies()).hasSize(1);
 
-        holds = NamespaceHolds.of(Set.of(), desiredObjects.values(), 1_000);
+        holds = new NamespaceHolds(Set.of(), Set.of(WEB.namespace()));
         assertThat(plan().applies()).isEmpty();
         assertThat(plan().waiting()).containsEntry(WEB, NamespaceHolds.OVERSIZED_MESSAGE);
     }
@@ -71,7 +71,7 @@ class ApplyPlannerTest extends ApplyPlannerFixture {
         place(ResourceType.DEPLOYMENTS, deployment("web", 6), 6, FRA);
         autoscalers.put(WEB, "web");
         liveObjects.put(WEB, render(WEB, 3));
-        ApplyPlan.Apply grown = plan().applies().getFirst();
+        CopyPlan.Apply grown = plan().applies().getFirst();
         var guard = new ApplyGuard(grown, AdoptionScope.NONE);
         assertThat(guard.retainMemberFields(grown.body(), render(WEB, 3)))
                 .isEqualTo(render(WEB, 6));
@@ -117,7 +117,7 @@ class ApplyPlannerTest extends ApplyPlannerFixture {
         place(ResourceType.DEPLOYMENTS, deployment("web", 5), 2, FRA);
         place(ResourceType.CONFIG_MAPS, configMap("settings"), 0, FRA);
         ApplyPlan plan = plan();
-        assertThat(plan.applies()).extracting(ApplyPlan.Apply::key).containsExactly(SETTINGS, WEB);
+        assertThat(plan.applies()).extracting(CopyPlan.Apply::key).containsExactly(SETTINGS, WEB);
         Document body = plan.applies().getLast().body();
         assertThat(body.at("spec", "replicas").asInt()).isEqualTo(2);
         assertThat(ManagedMetadata.isManagedBy(body, FEDERATION)).isTrue();
@@ -160,7 +160,7 @@ class ApplyPlannerTest extends ApplyPlannerFixture {
                 SETTINGS, applied.edit(root -> root.withObject("/data").put("colour", "red")));
         assertThat(plan().applies().getFirst().reason())
                 .isEqualTo("was changed in the member at data.colour");
-        assertThat(planner.plan(context(), Map.of(SETTINGS, Set.of("data.colour"))))
+        assertThat(ApplyPlan.of(context(), Map.of(SETTINGS, Set.of("data.colour"))))
                 .isEqualTo(ApplyPlan.EMPTY);
     }
 
@@ -236,7 +236,7 @@ class ApplyPlannerTest extends ApplyPlannerFixture {
                 new ResourceKey(ResourceType.CONFIG_MAPS, Namespace.SYSTEM, "portolan-peers");
         Document content = ManagedMetadata.stamp(configMap("portolan-peers"), FEDERATION);
         derived.put(peers, content);
-        assertThat(plan().applies()).extracting(ApplyPlan.Apply::key).containsExactly(peers);
+        assertThat(plan().applies()).extracting(CopyPlan.Apply::key).containsExactly(peers);
         liveObjects.put(peers, content);
         assertThat(plan()).isEqualTo(ApplyPlan.EMPTY);
         derived.clear();
@@ -257,7 +257,7 @@ class ApplyPlannerTest extends ApplyPlannerFixture {
                 deployment("web", 2).edit(root -> root.withObject("/spec").put("paused", true)),
                 2,
                 FRA);
-        ApplyPlan.Apply update = plan().applies().getFirst();
+        CopyPlan.Apply update = plan().applies().getFirst();
         assertThat(
                         new ApplyGuard(update, AdoptionScope.NONE)
                                 .retainMemberFields(update.body(), liveObjects.get(WEB))
@@ -297,7 +297,7 @@ class ApplyPlannerTest extends ApplyPlannerFixture {
                 FRA);
         liveObjects.put(SETTINGS, render(SETTINGS, 0).edit(root -> root.remove("immutable")));
         assertThat(plan().applies()).isEmpty();
-        assertThat(planner.plan(context(), Map.of(SETTINGS, Set.of())).applies()).hasSize(1);
+        assertThat(ApplyPlan.of(context(), Map.of(SETTINGS, Set.of())).applies()).hasSize(1);
     }
 
     @Test
@@ -311,7 +311,7 @@ class ApplyPlannerTest extends ApplyPlannerFixture {
         assertThat(plan().applies()).isEmpty();
         place(ResourceType.DEPLOYMENTS, deployment("web", 2), 2, FRA);
         assertThat(plan().applies())
-                .extracting(ApplyPlan.Apply::key)
+                .extracting(CopyPlan.Apply::key)
                 .containsExactly(shop.key(), WEB);
     }
 

@@ -18,6 +18,7 @@ import dev.portolan.model.resource.ResourceType;
 
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -36,25 +37,26 @@ class ApplyStateMachineTest {
             new ResourceKey(ResourceType.CONFIG_MAPS, Namespace.of("shop"), "settings");
 
     private final ApplyStateMachine stateMachine =
-            new ApplyStateMachine(new ApplyPlanner(FEDERATION), MembersOptions.DEFAULTS);
+            new ApplyStateMachine(FEDERATION, MembersOptions.DEFAULTS);
     private final Map<ResourceKey, Document> liveObjects = new HashMap<>();
     private MemberFacts facts =
             new MemberFacts(Set.of(SETTINGS.type()), Map.of(), Map.of(), Map.of(), Map.of());
     private Document template = configMap("settings");
-    private ApplyStateMachine.State state = ApplyStateMachine.State.EMPTY;
+    private CopyState state = CopyState.EMPTY;
 
     @Test
-    void backsOffExponentiallyAndReportsEachMessageOnce() {
-        assertThat(reconcile(0)).hasSize(1);
-        assertThat(failApply("quota exceeded", 0)).hasSize(1);
+    void backsOffExponentially() {
+        assertThat(reconcile(0)).isPresent();
+        failApply("quota exceeded", 0);
+
         assertThat(reconcile(400)).isEmpty();
-        assertThat(reconcile(500)).hasSize(1);
-        assertThat(failApply("quota exceeded", 500))
-                .as("the same message is not reported again")
-                .isEmpty();
+        assertThat(stateMachine.delayAfter(SETTINGS, state, context(), START.plusMillis(400)))
+                .contains(Duration.ofMillis(100));
+        assertThat(reconcile(500)).isPresent();
+        failApply("quota exceeded", 500);
+
         assertThat(reconcile(1_400)).isEmpty();
-        assertThat(reconcile(1_500)).hasSize(1);
-        assertThat(failApply("another error", 1_500)).hasSize(1);
+        assertThat(reconcile(1_500)).isPresent();
     }
 
     @Test
@@ -64,7 +66,7 @@ class ApplyStateMachineTest {
             failApply("no", 0);
         }
         assertThat(reconcile(59_999)).isEmpty();
-        assertThat(reconcile(60_000)).hasSize(1);
+        assertThat(reconcile(60_000)).isPresent();
     }
 
     @Test
@@ -72,7 +74,7 @@ class ApplyStateMachineTest {
         reconcile(0);
         failApply("no", 0);
         template = template.edit(root -> root.withObject("/data").put("colour", "green"));
-        assertThat(reconcile(1)).hasSize(1);
+        assertThat(reconcile(1)).isPresent();
     }
 
     @Test
@@ -81,7 +83,7 @@ class ApplyStateMachineTest {
         failApply("no", 0);
         liveObjects.put(SETTINGS, manifest());
         reconcile(1);
-        assertThat(state.failures()).isEmpty();
+        assertThat(state.failure()).isEmpty();
     }
 
     @Test
@@ -89,7 +91,7 @@ class ApplyStateMachineTest {
         reconcile(0);
         feed(new ApplyStateMachine.Applied(creation(), manifest()), 0);
         assertThat(reconcile(100)).isEmpty();
-        assertThat(reconcile(5_000)).as("after the maximum watch lag").hasSize(1);
+        assertThat(reconcile(5_000)).as("after the maximum watch lag").isPresent();
     }
 
     @Test
@@ -106,8 +108,8 @@ class ApplyStateMachineTest {
     void repairsDriftOnceWhileWatchLags() {
         liveObjects.put(
                 SETTINGS, manifest().edit(root -> root.withObject("/data").put("colour", "red")));
-        var repair = (ApplyStateMachine.ExecuteWrites) reconcile(0).getFirst();
-        feed(new ApplyStateMachine.Applied(repair.applies().getFirst(), manifest()), 0);
+        CopyPlan.Apply repair = reconcile(0).orElseThrow();
+        feed(new ApplyStateMachine.Applied(repair, manifest()), 0);
         assertThat(reconcile(100)).isEmpty();
     }
 
@@ -127,22 +129,32 @@ class ApplyStateMachineTest {
                         Map.of(),
                         Map.of(),
                         Map.of());
-        assertThat(ApplyStateMachine.checkPrerequisites(state, creation(), context()))
+        assertThat(
+                        ApplyStateMachine.checkPrerequisites(
+                                creation(), context(), _ -> Optional.empty()))
                 .contains(
                         new ApplyStateMachine.Failed(
-                                SETTINGS,
-                                ManagedMetadata.contentDigest(manifest()),
-                                "fra: forbidden"));
+                                ManagedMetadata.contentDigest(manifest()), "fra: forbidden"));
     }
 
     @Test
     void failedNamespaceBlocksItsObjects() {
-        assertThat(ApplyStateMachine.checkPrerequisites(state, creation(), context())).isEmpty();
-        feed(
-                new ApplyStateMachine.Failed(
-                        ResourceKey.of(ResourceType.NAMESPACES, "shop"), "", "no"),
-                0);
-        assertThat(ApplyStateMachine.checkPrerequisites(state, creation(), context())).isPresent();
+        assertThat(
+                        ApplyStateMachine.checkPrerequisites(
+                                creation(), context(), _ -> Optional.empty()))
+                .isEmpty();
+        assertThat(
+                        ApplyStateMachine.checkPrerequisites(
+                                creation(),
+                                context(),
+                                key ->
+                                        Optional.of("no")
+                                                .filter(_ ->
+                                                        key.equals(
+                                                                ResourceKey.of(
+                                                                        ResourceType.NAMESPACES,
+                                                                        "shop")))))
+                .isPresent();
     }
 
     @Test
@@ -158,13 +170,13 @@ class ApplyStateMachineTest {
                         root -> root.withObject("/status").put("endpointSliceObjects", "Present"));
         feed(
                 new ApplyStateMachine.Applied(
-                        new ApplyPlan.Apply(key, withStatus, "new", Optional.empty(), false),
+                        new CopyPlan.Apply(key, withStatus, "new", Optional.empty(), false),
                         withStatus),
                 0);
         var staleContext =
                 new ApplyContext(
                         aCluster("fra").build(),
-                        new DesiredState(Map.of(), _ -> false),
+                        DesiredState.EMPTY,
                         Map.of(key, withStatus),
                         Map.of(key, spec),
                         Map.of(),
@@ -172,50 +184,8 @@ class ApplyStateMachineTest {
                         AdoptionScope.NONE,
                         PropagationControls.NONE);
 
-        assertThat(feed(new ApplyStateMachine.Reconcile(staleContext), 100)).isEmpty();
-        assertThat(feed(new ApplyStateMachine.Reconcile(staleContext), 5_000)).hasSize(1);
-    }
-
-    @Test
-    void backlogInOneNamespaceDoesNotDelayOthers() {
-        Map<ResourceKey, DesiredObject> desiredState =
-                new HashMap<>(Map.of(SETTINGS, desiredObject()));
-        for (int i = 0; i < ApplyStateMachine.MAX_WRITES_PER_NAMESPACE + 2; i++) {
-            Document busy =
-                    configMap("c" + i)
-                            .edit(root -> root.withObject("/metadata").put("namespace", "busy"));
-            var desired =
-                    new DesiredObject(stored(ResourceType.CONFIG_MAPS, busy, 5), 0, Map.of(FRA, 0));
-            desiredState.put(desired.key(), desired);
-        }
-        var obsolete = new ResourceKey(ResourceType.CONFIG_MAPS, Namespace.of("busy"), "old");
-        liveObjects.put(obsolete, manifest());
-        var reconcile =
-                new ApplyStateMachine.Reconcile(
-                        new ApplyContext(
-                                aCluster("fra").build(),
-                                new DesiredState(desiredState, _ -> true),
-                                Map.of(),
-                                liveObjects,
-                                Map.of(),
-                                facts,
-                                AdoptionScope.NONE,
-                                PropagationControls.NONE));
-
-        var first = (ApplyStateMachine.ExecuteWrites) feed(reconcile, 0).getFirst();
-        assertThat(first.applies())
-                .extracting(ApplyPlan.Apply::key)
-                .hasSize(ApplyStateMachine.MAX_WRITES_PER_NAMESPACE + 1)
-                .contains(SETTINGS);
-        assertThat(first.deletes()).isEmpty();
-        assertThat(first.hasBacklog()).isTrue();
-
-        first.applies()
-                .forEach(apply -> feed(new ApplyStateMachine.Applied(apply, apply.body()), 0));
-        var second = (ApplyStateMachine.ExecuteWrites) feed(reconcile, 1).getFirst();
-        assertThat(second.applies()).hasSize(2);
-        assertThat(second.deletes()).containsExactly(obsolete);
-        assertThat(second.hasBacklog()).isFalse();
+        assertThat(reconcile(key, staleContext, 100)).isEmpty();
+        assertThat(reconcile(key, staleContext, 5_000)).isPresent();
     }
 
     private Document manifest() {
@@ -226,12 +196,19 @@ class ApplyStateMachineTest {
         return new DesiredObject(stored(ResourceType.CONFIG_MAPS, template, 5), 0, Map.of(FRA, 0));
     }
 
-    private List<ApplyStateMachine.Effect> reconcile(long millis) {
-        return feed(new ApplyStateMachine.Reconcile(context()), millis);
+    private Optional<CopyPlan.Apply> reconcile(long millis) {
+        return reconcile(SETTINGS, context(), millis);
+    }
+
+    private Optional<CopyPlan.Apply> reconcile(ResourceKey key, ApplyContext context, long millis) {
+        ApplyStateMachine.Step step =
+                stateMachine.plan(key, state, context, Set.of(), START.plusMillis(millis));
+        state = step.state();
+        return step.plan().apply();
     }
 
     private ApplyContext context() {
-        DesiredState desiredState = new DesiredState(Map.of(SETTINGS, desiredObject()), _ -> true);
+        DesiredState desiredState = TestDesiredStates.of(List.of(desiredObject()));
         return new ApplyContext(
                 aCluster("fra").build(),
                 desiredState,
@@ -243,25 +220,17 @@ class ApplyStateMachineTest {
                 PropagationControls.NONE);
     }
 
-    private List<ApplyStateMachine.Effect> failApply(String message, long millis) {
-        return feed(
-                new ApplyStateMachine.Failed(
-                        SETTINGS, ManagedMetadata.contentDigest(manifest()), message),
+    private void failApply(String message, long millis) {
+        feed(
+                new ApplyStateMachine.Failed(ManagedMetadata.contentDigest(manifest()), message),
                 millis);
     }
 
-    private ApplyPlan.Apply creation() {
-        return new ApplyPlan.Apply(SETTINGS, manifest(), "new", Optional.empty(), false);
+    private CopyPlan.Apply creation() {
+        return new CopyPlan.Apply(SETTINGS, manifest(), "new", Optional.empty(), false);
     }
 
-    private List<ApplyStateMachine.Effect> feed(ApplyStateMachine.Result result, long millis) {
-        return feed(new ApplyStateMachine.Results(List.of(result)), millis);
-    }
-
-    private List<ApplyStateMachine.Effect> feed(ApplyStateMachine.Input input, long millis) {
-        ApplyStateMachine.Transition transition =
-                stateMachine.step(state, input, START.plusMillis(millis));
-        state = transition.state();
-        return transition.effects();
+    private void feed(ApplyStateMachine.Result result, long millis) {
+        state = stateMachine.record(state, result, START.plusMillis(millis));
     }
 }

@@ -12,14 +12,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.members.ManagedMetadata;
-import dev.portolan.members.report.FederationSnapshot;
+import dev.portolan.members.desired.FederationIndex;
+import dev.portolan.members.desired.FederationSnapshot;
 import dev.portolan.model.cluster.AdoptionScope;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.ResourceList;
-import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
@@ -29,8 +29,6 @@ import dev.portolan.model.volume.GateContainer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Locale;
@@ -47,8 +45,8 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
 
     private final Map<ResourceKey, StoredObject> objects = new TreeMap<>();
     private final Set<ResourceKey> protectedWorkloads = new HashSet<>();
-    private final ResourceStore store = readOnlyStore();
-    private PropagationControlsReader reader = new PropagationControlsReader(store);
+    private KeptDeletions deletions = new KeptDeletions();
+    private FederationIndex index = new FederationIndex();
     private long revision;
 
     @BeforeEach
@@ -66,7 +64,8 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
         settle();
 
         objects.clear();
-        reader = new PropagationControlsReader(store);
+        deletions = new KeptDeletions();
+        index = new FederationIndex();
 
         assertThat(writes()).isEqualTo(Map.of(WEB, "RELEASE", SETTINGS, "RELEASE"));
     }
@@ -254,7 +253,7 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
 
         liveObjects.compute(
                 WEB, (_, copy) -> copy.edit(root -> root.withObject("/spec").remove("template")));
-        ApplyPlan.Apply repair = revisedPlan().applies().getFirst();
+        CopyPlan.Apply repair = revisedPlan().applies().getFirst();
         Document scaledMeanwhile =
                 liveObjects.get(WEB).edit(root -> root.withObject("/spec").put("replicas", 9));
         assertThat(
@@ -273,7 +272,8 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
     }
 
     private ApplyPlan revisedPlan() {
-        FederationSnapshot snapshot = FederationSnapshot.read(store, reader);
+        FederationSnapshot snapshot =
+                index.update(PersistentMap.copyOf(objects), deletions.objects());
         Map<ResourceKey, DesiredObject> byKey = new HashMap<>(snapshot.intents().byKey());
         protectedWorkloads.forEach(
                 key -> byKey.compute(key, (_, desired) -> desired.withProtection(true, Map.of())));
@@ -283,7 +283,8 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
                                 json(
                                         "{'metadata': {'name': 'fra'}, 'spec': {'endpoint':"
                                                 + " 'https://a', 'volumeGateImage': 'gate:1'}}")),
-                        new DesiredState(byKey, objects::containsKey),
+                        TestDesiredStates.of(
+                                byKey.values(), snapshot.objects()::find, NamespaceHolds.NONE),
                         derived,
                         liveObjects,
                         replicaCounts,
@@ -291,12 +292,12 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
                                 snapshot.intents().types(), Map.of(), Map.of(), Map.of(), Map.of()),
                         AdoptionScope.NONE,
                         snapshot.controls());
-        return ControlledPlanner.revise(planner.plan(context, Map.of()), context, Map.of()).plan();
+        return ApplyPlan.underControls(context);
     }
 
     /** Carries out the plan, after which nothing may be left to write. */
     private void settle() {
-        for (ApplyPlan.Apply apply : revisedPlan().applies()) {
+        for (CopyPlan.Apply apply : revisedPlan().applies()) {
             liveObjects.compute(
                     apply.key(),
                     (_, copy) ->
@@ -366,33 +367,12 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
     }
 
     private void delete(ResourceKey key) {
-        reader.onStoreEvent(
+        deletions.onStoreEvent(
                 new WatchEvent(
                         WatchEvent.Type.DELETED,
                         new Revision(++revision),
                         objects.remove(key),
-                        Optional.empty()));
-    }
-
-    private ResourceStore readOnlyStore() {
-        InvocationHandler reads =
-                (_, method, arguments) ->
-                        switch (method.getName()) {
-                            case "get" ->
-                                    Optional.ofNullable(objects.get((ResourceKey) arguments[0]));
-                            case "list" ->
-                                    new ResourceList(
-                                            new Revision(revision),
-                                            objects.values().stream()
-                                                    .filter(object ->
-                                                            object.key()
-                                                                    .type()
-                                                                    .equals(arguments[0]))
-                                                    .toList());
-                            default -> throw new UnsupportedOperationException(method.getName());
-                        };
-        return (ResourceStore)
-                Proxy.newProxyInstance(
-                        getClass().getClassLoader(), new Class<?>[] {ResourceStore.class}, reads);
+                        Optional.empty()),
+                other -> Optional.ofNullable(objects.get(other)));
     }
 }

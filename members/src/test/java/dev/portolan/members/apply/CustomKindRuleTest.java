@@ -1,6 +1,5 @@
 package dev.portolan.members.apply;
 
-import static dev.portolan.members.MemberTestManifests.FEDERATION;
 import static dev.portolan.members.MemberTestManifests.json;
 import static dev.portolan.members.MemberTestManifests.stored;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
@@ -17,10 +16,11 @@ import dev.portolan.model.resource.StoredObject;
 
 import org.junit.jupiter.api.Test;
 
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 class CustomKindRuleTest {
@@ -59,9 +59,9 @@ class CustomKindRuleTest {
     void theDefinitionGoesFirstToAMemberThatLacksTheKind() {
         unwatchable.put(PROXIES, RemediationHints.notServed(PROXIES.toString()));
         assertThat(plan().applies())
-                .map(ApplyPlan.Apply::key)
+                .map(CopyPlan.Apply::key)
                 .containsExactly(DEFINITION.key(), EDGE.key());
-        assertThat(CustomKindRule.obstacle(PROXIES, context(), Map.of()))
+        assertThat(CustomKindRule.obstacle(PROXIES, context(), _ -> Optional.empty()))
                 .contains(
                         "fra: waits until the CustomResourceDefinition proxies.example.com is"
                                 + " established");
@@ -70,15 +70,14 @@ class CustomKindRuleTest {
     @Test
     void aRefusedDefinitionNamesTheRoleThatAllowsOnlyThisKind() {
         unwatchable.put(PROXIES, RemediationHints.notServed(PROXIES.toString()));
-        var refusal =
-                new ApplyStateMachine.Failure(
-                        1,
-                        Instant.EPOCH,
-                        "",
-                        RemediationHints.withHint(403, "User \"portolan\" cannot patch"));
+        String refusal = RemediationHints.withHint(403, "User \"portolan\" cannot patch");
         assertThat(
                         CustomKindRule.obstacle(
-                                        PROXIES, context(), Map.of(DEFINITION.key(), refusal))
+                                        PROXIES,
+                                        context(),
+                                        key ->
+                                                Optional.of(refusal)
+                                                        .filter(_ -> key.equals(DEFINITION.key())))
                                 .orElseThrow())
                 .contains(
                         "cannot patch",
@@ -88,7 +87,7 @@ class CustomKindRuleTest {
 
     @Test
     void aDefinitionThatTheMemberHasIsLeftAlone() {
-        assertThat(plan().applies()).map(ApplyPlan.Apply::key).containsExactly(EDGE.key());
+        assertThat(plan().applies()).map(CopyPlan.Apply::key).containsExactly(EDGE.key());
     }
 
     @Test
@@ -107,18 +106,24 @@ class CustomKindRuleTest {
     }
 
     private ApplyPlan plan() {
-        return new ApplyPlanner(FEDERATION).plan(context(), Map.of());
+        return ApplyPlan.of(context(), Map.of());
     }
 
     private ApplyContext context() {
+        Function<ResourceKey, Optional<StoredObject>> objects =
+                key ->
+                        Stream.of(DEFINITION, EDGE, INTERPRETER)
+                                .filter(object -> object.key().equals(key))
+                                .findFirst();
         DesiredState desired =
-                DesiredState.of(
-                        placements,
-                        List.of(DEFINITION.content()),
-                        key ->
-                                Stream.of(DEFINITION, EDGE, INTERPRETER)
-                                        .filter(object -> object.key().equals(key))
-                                        .findFirst());
+                TestDesiredStates.of(
+                        TestDesiredStates.build(
+                                        new DesiredObjectBuilder(objects),
+                                        placements,
+                                        DEFINITION.content())
+                                .values(),
+                        objects,
+                        NamespaceHolds.NONE);
         return new ApplyContext(
                 aCluster("fra").build(),
                 desired,

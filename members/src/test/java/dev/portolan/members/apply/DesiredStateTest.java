@@ -31,6 +31,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Tests how Placements, the scheduler's decisions, determine the members that get each template (an
@@ -39,6 +40,8 @@ import java.util.Optional;
  */
 class DesiredStateTest {
     private final Map<ResourceKey, StoredObject> templates = new HashMap<>();
+    private Optional<VolumeProtection> protection = Optional.empty();
+    private Set<ClusterName> drillMembers = Set.of();
 
     @Test
     void dependencyGoesToMembersOfAllItsWorkloads() {
@@ -66,15 +69,9 @@ class DesiredStateTest {
         putTemplate(
                 ResourceType.DEPLOYMENTS,
                 stored(ResourceType.DEPLOYMENTS, deployment("web", 1), 1));
-        DesiredState placed = desiredStateOf(placement("web", "fra", 1));
 
-        assertThat(
-                        initContainers(
-                                placed.withProtection(protectionOfWeb("{}"), _ -> Map.of()),
-                                "gate:1"))
-                .isEmpty();
-        DesiredState protectedState =
-                placed.withProtection(protectionOfWeb("{\"primary\": \"fra\"}"), _ -> Map.of());
+        assertThat(initContainers(withProtectedWeb("{}"), "gate:1")).isEmpty();
+        DesiredState protectedState = withProtectedWeb("{\"primary\": \"fra\"}");
         assertThat(initContainers(protectedState, "gate:1")).containsExactly("gate:1");
         assertThat(initContainers(protectedState, ""))
                 .as("in a member without a volume agent")
@@ -97,11 +94,11 @@ class DesiredStateTest {
                                 Map.of(name("fra"), 1))
                         .withCustom(new DesiredObject.CustomWorkload(interpreter, true));
 
-        DesiredState state =
-                new DesiredState(Map.of(custom.key(), custom), _ -> true)
-                        .withProtection(protectionOfWeb("{\"primary\": \"fra\"}"), _ -> Map.of());
-
-        assertThat(state.byKey().get(custom.key()).interpreter()).contains(interpreter);
+        assertThat(
+                        new VolumeProtection(Optional.empty(), Map.of())
+                                .applyToWorkload(custom)
+                                .interpreter())
+                .contains(interpreter);
     }
 
     @Test
@@ -115,13 +112,12 @@ class DesiredStateTest {
         StoredObject namespace =
                 stored(ResourceType.NAMESPACES, json("{'metadata': {'name': 'shop'}}"), 1);
         templates.put(namespace.key(), namespace);
-        Placement placement = placement("web", "fra", 1);
+        drillMembers = Set.of(name("lon"));
 
-        assertThat(desiredStateOf(placement).withDrill(placement, name("lon")).byKey().values())
-                .filteredOn(object -> object.shares().containsKey(name("lon")))
-                .extracting(DesiredObject::key)
-                .containsExactlyInAnyOrder(
-                        key(ResourceType.CONFIG_MAPS, "settings"), namespace.key());
+        assertThat(desiredStateOf(placement("web", "fra", 1)).byMember().get(name("lon")))
+                .containsExactly(key(ResourceType.CONFIG_MAPS, "settings"));
+        assertThat(builder().build(namespace.key(), List.of()).orElseThrow().shares())
+                .containsOnlyKeys(name("lon"));
     }
 
     @Test
@@ -129,37 +125,26 @@ class DesiredStateTest {
         putTemplate(
                 ResourceType.DEPLOYMENTS,
                 stored(ResourceType.DEPLOYMENTS, deployment("web", 1), 1));
-        DesiredState placed = desiredStateOf(placement("web", "fra", 1));
 
-        assertThat(mirroredShares(placed, "fra", "False")).containsOnly(Map.entry(name("fra"), 1));
-        assertThat(mirroredShares(placed, "fra", "True")).containsOnly(Map.entry(name("fra"), 0));
-        assertThat(mirroredShares(placed, "lon", "False")).containsOnly(Map.entry(name("fra"), 0));
+        assertThat(mirroredShares("fra", "False")).containsOnly(Map.entry(name("fra"), 1));
+        assertThat(mirroredShares("fra", "True")).containsOnly(Map.entry(name("fra"), 0));
+        assertThat(mirroredShares("lon", "False")).containsOnly(Map.entry(name("fra"), 0));
     }
 
-    private static Map<ClusterName, Integer> mirroredShares(
-            DesiredState placed, String primary, String suspended) {
+    private Map<ClusterName, Integer> mirroredShares(String primary, String suspended) {
         String status =
                 """
                 {"primary": "%s", "conditions": [{"type": "Suspended", "status": "%s"}]}
                 """
                         .formatted(primary, suspended);
-        return placed.withProtection(protectionOfWeb(status), _ -> Map.of())
-                .byKey()
-                .values()
-                .iterator()
-                .next()
-                .shares();
+        return withProtectedWeb(status).byKey().values().iterator().next().shares();
     }
 
-    private static List<ProtectedApplication> protectionOfWeb(String status) {
-        return List.of(
-                ProtectedApplication.read(
-                        Document.parse(
-"""
-{"metadata": {"namespace": "shop", "name": "web"}, "status": %s,
- "spec": {"policyRef": "gold", "workload": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"}}}
-"""
-                                        .formatted(status))));
+    private DesiredState withProtectedWeb(String status) {
+        protection =
+                VolumeProtection.of(
+                        Document.parse(status).read(ProtectedApplication.Status.class), Map.of());
+        return desiredStateOf(placement("web", "fra", 1));
     }
 
     private static List<String> initContainers(DesiredState state, String gateImage) {
@@ -209,8 +194,13 @@ class DesiredStateTest {
     }
 
     private DesiredState desiredStateOf(Placement... placements) {
-        return DesiredState.of(
-                List.of(placements), List.of(), key -> Optional.ofNullable(templates.get(key)));
+        return TestDesiredStates.of(
+                TestDesiredStates.build(builder(), List.of(placements)).values());
+    }
+
+    private DesiredObjectBuilder builder() {
+        return new DesiredObjectBuilder(
+                key -> Optional.ofNullable(templates.get(key)), _ -> protection, _ -> drillMembers);
     }
 
     private void putTemplate(ResourceType type, StoredObject object) {

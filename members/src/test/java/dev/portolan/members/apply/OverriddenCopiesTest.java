@@ -160,7 +160,7 @@ class OverriddenCopiesTest extends ApplyPlannerFixture {
                 "{'plural':'configmaps','name':'settings','clusters':['lon']}");
         putPolicy(policy("p"));
 
-        assertThat(replan().applies()).extracting(ApplyPlan.Apply::key).containsExactly(WEB);
+        assertThat(replan().applies()).extracting(CopyPlan.Apply::key).containsExactly(WEB);
     }
 
     @Test
@@ -183,10 +183,10 @@ class OverriddenCopiesTest extends ApplyPlannerFixture {
     }
 
     private ApplyPlan replan() {
-        DesiredState state = DesiredState.of(placements, List.of(), this::find);
+
         desiredObjects.clear();
         desiredObjects.putAll(
-                PolicyOverrides.addTo(state, placements, List.of(), this::find).byKey());
+                TestDesiredStates.build(new DesiredObjectBuilder(this::find), placements));
         return plan();
     }
 

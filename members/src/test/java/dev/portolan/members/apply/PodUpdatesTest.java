@@ -66,7 +66,7 @@ class PodUpdatesTest extends ApplyPlannerFixture {
         assertThat(plan().applies()).hasSize(1);
     }
 
-    private static Document sent(ApplyPlan.Apply apply) {
+    private static Document sent(CopyPlan.Apply apply) {
         return new ApplyGuard(apply, AdoptionScope.NONE)
                 .retainMemberFields(apply.body(), apply.cached().orElseThrow());
     }

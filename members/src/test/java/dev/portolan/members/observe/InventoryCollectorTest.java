@@ -236,11 +236,14 @@ class InventoryCollectorTest {
     }
 
     private MemberInventory.Validation collect() {
-        return InventoryCollector.collect(
-                new MemberSnapshot(objects, true),
-                "v1.36.0",
-                Set.of("v1/Pod"),
-                root -> root.name().equals("web"));
+        var snapshot = new MemberSnapshot(objects, true);
+        var pods = new PodIndex();
+        var collector = new InventoryCollector();
+        pods.update(snapshot, snapshot.changedSince(MemberSnapshot.EMPTY))
+                .nodes()
+                .forEach(collector::onPodsChanged);
+        return collector.collect(
+                snapshot, pods, "v1.36.0", Set.of("v1/Pod"), root -> root.name().equals("web"));
     }
 
     private void putNode(String name, String cpu) {

@@ -156,7 +156,8 @@ class MemberProberIT {
                                 new FederationUid("f"),
                                 MembersOptions.DEMO,
                                 clock,
-                                (_, _) -> {});
+                                (_, _) -> {},
+                                () -> {});
                 var prober =
                         new MemberProber(
                                 connection,

@@ -43,7 +43,7 @@ class MemberSnapshotTest {
         ResourceKey key = new ResourceKey(type, Namespace.of("shop"), "x");
         Document object = json("{'metadata': " + metadata + "}");
         var snapshot = new MemberSnapshot(Map.of(type, Map.of(key, object)), true);
-        assertThat(snapshot.managedObjects(FEDERATION).containsKey(key))
+        assertThat(snapshot.findManaged(key, FEDERATION).isPresent())
                 .as(description)
                 .isEqualTo(managed);
     }

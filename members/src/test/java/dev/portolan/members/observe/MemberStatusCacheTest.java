@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 class MemberStatusCacheTest {
@@ -33,10 +32,11 @@ class MemberStatusCacheTest {
     @Test
     void notifiesListenersOfChangedReplicaCounts() {
         List<Set<ResourceKey>> changes = new ArrayList<>();
-        statusCache.addListener((_, changedWorkloads) -> changes.add(changedWorkloads));
+        var _ = statusCache.subscribe(change -> changes.add(change.replicaCounts()));
+        changes.clear();
 
         statusCache.update(FRA, _ -> TestMemberViews.running(FRA, WEB, 1));
-        statusCache.setProblems(FRA, Map.of(WEB, "refused"));
+        statusCache.update(FRA, view -> TestMemberViews.withProblem(view, WEB, "refused"));
         statusCache.update(FRA, _ -> TestMemberViews.running(FRA, WEB, 3));
 
         assertThat(changes).containsExactly(Set.of(), Set.of(WEB));

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.Map;
+import java.util.Set;
 
 class PodIndexTest {
     @ParameterizedTest
@@ -42,8 +43,7 @@ class PodIndexTest {
                                                 .orElseThrow())),
                         true);
 
-        assertThat(PodIndex.of(snapshot).pods())
-                .map(PodIndex.RunningPod::rootOwner)
+        assertThat(new PodIndex().update(snapshot, Set.of(podKey)).rootOwners())
                 .containsExactly(goose);
     }
 }

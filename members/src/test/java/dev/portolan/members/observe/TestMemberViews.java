@@ -54,13 +54,12 @@ public final class TestMemberViews {
     /** Returns a Ready member that has the given propagated object. */
     public static MemberView withObject(ClusterName member, ResourceKey key, Document copy) {
         var report = WorkloadReport.of(key, copy, ResourceVector.ZERO, 0, Optional.empty());
-        return withSyncedType(member, key)
-                .withObservation(
-                        new MemberInventory.Quarantined(""),
-                        Set.of(),
-                        Map.of(key, report),
-                        Map.of(key, copy),
-                        Map.of());
+        return observe(
+                withSyncedType(member, key),
+                Set.of(),
+                Map.of(key, report),
+                Map.of(key, copy),
+                Map.of());
     }
 
     /** Returns a Ready member that has the given propagated objects. */
@@ -70,9 +69,7 @@ public final class TestMemberViews {
                 reports.put(
                         key,
                         WorkloadReport.of(key, copy, ResourceVector.ZERO, 0, Optional.empty())));
-        return ready(member)
-                .withObservation(
-                        new MemberInventory.Quarantined(""), Set.of(), reports, copies, Map.of());
+        return observe(ready(member), Set.of(), reports, copies, Map.of());
     }
 
     /** Returns the view with a pod that blocks the update of a workload. */
@@ -83,20 +80,14 @@ public final class TestMemberViews {
                         .get(workload)
                         .withPodFindings(
                                 Optional.empty(), 0, new ContainerTrouble(0, "", List.of(pod)));
-        return view.withObservation(
-                new MemberInventory.Quarantined(""),
-                Set.of(),
-                Map.of(workload, report),
-                view.managedObjects(),
-                Map.of());
+        return observe(view, Set.of(), Map.of(workload, report), view.managedObjects(), Map.of());
     }
 
     /** Returns a Ready member whose informer cache for the key's type is synced and empty. */
     public static MemberView withSyncedType(ClusterName member, ResourceKey key) {
-        return ready(member)
-                .withFacts(
-                        new MemberFacts(
-                                Set.of(key.type()), Map.of(), Map.of(), Map.of(), Map.of()));
+        return withFacts(
+                ready(member),
+                new MemberFacts(Set.of(key.type()), Map.of(), Map.of(), Map.of(), Map.of()));
     }
 
     /** Returns a Ready member that refuses all pods of a workload beyond {@code accepted}. */
@@ -122,7 +113,15 @@ public final class TestMemberViews {
     }
 
     public static MemberView withFacts(MemberView view, MemberFacts facts) {
-        return view.withFacts(facts);
+        return view.withObservation(
+                new MemberView.Observation(
+                        new MemberInventory.Quarantined(""),
+                        view.namespaces(),
+                        view.workloads(),
+                        view.managedObjects(),
+                        view.localObjects(),
+                        view.services(),
+                        facts));
     }
 
     /** Returns the view as not Ready with the reason {@code Unreachable}. */
@@ -148,26 +147,40 @@ public final class TestMemberViews {
 
     /** Returns the view with a failed or deferred write of the given object. */
     public static MemberView withProblem(MemberView view, ResourceKey key, String message) {
-        return view.withProblems(Map.of(key, message));
+        return view.withOutcome(key, Optional.of(message), Optional.empty());
     }
 
     private static MemberView observed(
             ClusterName member,
             Map<ResourceKey, WorkloadReport> workloads,
             Map<ServiceRef, MemberService> services) {
-        return MemberView.unknown(member)
-                .withHealth(
-                        MemberView.Health.of(
-                                        true, "MemberAnswers", "answers", ProbeLiveness.ANSWERING)
-                                .withAgent(
-                                        new AgentHealth(
-                                                AgentHealth.Reason.HeartbeatFresh,
-                                                Optional.empty())))
-                .withObservation(
+        var health =
+                MemberView.Health.of(true, "MemberAnswers", "answers", ProbeLiveness.ANSWERING)
+                        .withAgent(
+                                new AgentHealth(
+                                        AgentHealth.Reason.HeartbeatFresh, Optional.empty()));
+        return observe(
+                MemberView.unknown(member).withHealth(health),
+                Set.of(Namespace.of("shop")),
+                workloads,
+                Map.of(),
+                services);
+    }
+
+    private static MemberView observe(
+            MemberView view,
+            Set<Namespace> namespaces,
+            Map<ResourceKey, WorkloadReport> workloads,
+            Map<ResourceKey, Document> copies,
+            Map<ServiceRef, MemberService> services) {
+        return view.withObservation(
+                new MemberView.Observation(
                         new MemberInventory.Quarantined(""),
-                        Set.of(Namespace.of("shop")),
+                        namespaces,
                         workloads,
+                        copies,
                         Map.of(),
-                        services);
+                        services,
+                        view.facts()));
     }
 }

@@ -8,6 +8,7 @@ import dev.portolan.members.observe.TestMemberViews;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
@@ -29,6 +30,7 @@ import java.util.Set;
  */
 class MemberServiceDiffTest {
     private static final ClusterName FRA = new ClusterName("fra");
+    private static final ResourceKey WEB = MemberService.key(Namespace.of("shop"), "web", FRA);
 
     @Test
     void createsThenUpdatesThenRemoves() {
@@ -78,12 +80,10 @@ class MemberServiceDiffTest {
 
         Write moved =
                 singleWrite(
-                        MemberServiceDiff.writes(
+                        writes(
                                 List.of(stored),
                                 Map.of(FRA, TestMemberViews.withService(FRA, service("10.0.0.2"))),
                                 Set.of(FRA),
-                                Set.of(),
-                                new ServiceReportBudget(1 << 20),
                                 Instant.EPOCH.plusSeconds(60)));
         assertThat(servingSince(stored(moved)))
                 .as("the service never stopped serving")
@@ -94,12 +94,10 @@ class MemberServiceDiffTest {
         assertThat(servingSince(stored(stopped))).isEmpty();
         Write resumed =
                 singleWrite(
-                        MemberServiceDiff.writes(
+                        writes(
                                 List.of(stored(stopped)),
                                 Map.of(FRA, TestMemberViews.withService(FRA, service("10.0.0.2"))),
                                 Set.of(FRA),
-                                Set.of(),
-                                new ServiceReportBudget(1 << 20),
                                 Instant.EPOCH.plusSeconds(60)));
         assertThat(servingSince(stored(resumed))).contains(Instant.EPOCH.plusSeconds(60));
     }
@@ -107,22 +105,14 @@ class MemberServiceDiffTest {
     @Test
     void aFullNamespaceCannotGrowButItsEndpointsStillChange() {
         var full = new ServiceReportBudget(0);
-        var views = Map.of(FRA, TestMemberViews.withService(FRA, service("10.0.0.2")));
+        full.count(WEB, Optional.of(service("10.0.0.1")));
 
+        assertThat(full.tryReplace(WEB, service("10.0.0.2"))).isTrue();
         assertThat(
-                        MemberServiceDiff.writes(
-                                List.of(stored()),
-                                views,
-                                Set.of(FRA),
-                                Set.of(),
-                                full,
-                                Instant.EPOCH))
-                .hasSize(1);
-        assertThat(
-                        MemberServiceDiff.writes(
-                                List.of(), views, Set.of(FRA), Set.of(), full, Instant.EPOCH))
-                .isEmpty();
-        assertThat(full.exceededNamespaces()).containsExactly(service("").namespace());
+                        full.tryReplace(
+                                MemberService.key(WEB.namespace(), "other", FRA),
+                                service("10.0.0.2")))
+                .isFalse();
     }
 
     private static StoredObject stored(Write write) {
@@ -137,28 +127,12 @@ class MemberServiceDiffTest {
     @Test
     void keepsServicesOfUnobservedMember() {
         StoredObject stored = stored();
-        assertThat(
-                        MemberServiceDiff.writes(
-                                List.of(stored),
-                                Map.of(),
-                                Set.of(FRA),
-                                Set.of(),
-                                new ServiceReportBudget(1 << 20),
-                                Instant.EPOCH))
-                .isEmpty();
+        assertThat(writes(List.of(stored), Map.of(), Set.of(FRA), Instant.EPOCH)).isEmpty();
     }
 
     @Test
     void deletesServicesOfRemovedMember() {
-        assertThat(
-                        singleWrite(
-                                MemberServiceDiff.writes(
-                                        List.of(stored()),
-                                        Map.of(),
-                                        Set.of(),
-                                        Set.of(),
-                                        new ServiceReportBudget(1 << 20),
-                                        Instant.EPOCH)))
+        assertThat(singleWrite(writes(List.of(stored()), Map.of(), Set.of(), Instant.EPOCH)))
                 .isInstanceOf(Write.Delete.class);
     }
 
@@ -171,13 +145,18 @@ class MemberServiceDiffTest {
     }
 
     private static List<Write> writes(List<StoredObject> stored, MemberView view) {
-        return MemberServiceDiff.writes(
-                stored,
-                Map.of(FRA, view),
-                Set.of(FRA),
-                Set.of(),
-                new ServiceReportBudget(1 << 20),
-                Instant.EPOCH);
+        return writes(stored, Map.of(FRA, view), Set.of(FRA), Instant.EPOCH);
+    }
+
+    private static List<Write> writes(
+            List<StoredObject> stored,
+            Map<ClusterName, MemberView> views,
+            Set<ClusterName> members,
+            Instant now) {
+        return MemberServiceDiff.next(WEB, stored.stream().findAny(), views, members, false, now)
+                .map(MemberServiceDiff.Change::write)
+                .stream()
+                .toList();
     }
 
     private static Write singleWrite(List<Write> writes) {

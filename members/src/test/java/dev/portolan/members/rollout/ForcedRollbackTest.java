@@ -6,6 +6,7 @@ import static dev.portolan.members.rollout.StagedFederation.SETTINGS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.members.observe.BlockingPod;
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.ResourceType;
 
 import org.junit.jupiter.api.AfterEach;
@@ -49,7 +50,7 @@ class ForcedRollbackTest {
         assertThat(deletions(ONCE_READY)).isEmpty();
 
         federation.applyCopies();
-        planner.onDeleted(deletions(ONCE_READY).getFirst());
+        planner.onDeleted(new ClusterName("a"), deletions(ONCE_READY).getFirst());
         assertThat(deletions(new BlockingPod("db-0", "recreated", false))).isEmpty();
     }
 

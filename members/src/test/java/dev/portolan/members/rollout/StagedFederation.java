@@ -9,13 +9,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.members.apply.DesiredObject;
 import dev.portolan.members.apply.ManifestCache;
-import dev.portolan.members.apply.PropagationControlsReader;
+import dev.portolan.members.desired.FederationIndex;
+import dev.portolan.members.desired.FederationSnapshot;
 import dev.portolan.members.observe.BlockingPod;
 import dev.portolan.members.observe.MemberView;
 import dev.portolan.members.observe.TestMemberViews;
-import dev.portolan.members.report.FederationSnapshot;
 import dev.portolan.members.staging.StagedWorkload;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.resource.Document;
@@ -55,6 +56,7 @@ final class StagedFederation implements AutoCloseable {
 
     private final InMemoryStore store = new InMemoryStore();
     private final Map<ClusterName, MemberView> views = new HashMap<>();
+    private final FederationIndex index = new FederationIndex();
     private Instant now = RolloutScenario.START;
     private RolloutReconciler reconciler = newLeader();
 
@@ -205,9 +207,10 @@ final class StagedFederation implements AutoCloseable {
     boolean passAfter(long seconds) {
         now = now.plusSeconds(seconds);
         var pass = new RolloutReconciler.Pass(snapshot(), views, now);
-        reconciler.startPass(pass);
+
         boolean wrote = false;
-        for (StagedWorkload workload : pass.snapshot().staging().workloads().values()) {
+        for (ResourceKey template : pass.snapshot().staging().templates()) {
+            StagedWorkload workload = pass.snapshot().staging().workload(template).orElseThrow();
             wrote |=
                     reconciler
                             .reconcile(workload, workload.rule().orElseThrow(), pass)
@@ -272,13 +275,14 @@ final class StagedFederation implements AutoCloseable {
         var key = new ResourceKey(ResourceType.DEPLOYMENTS, SHOP, name);
         FederationSnapshot snapshot = snapshot();
         return planner.plan(
+                key,
                 snapshot,
                 snapshot.members().get(canary).cluster(),
                 TestMemberViews.withBlockingPod(views.get(canary), key, pod));
     }
 
     private FederationSnapshot snapshot() {
-        return FederationSnapshot.read(store, new PropagationControlsReader(store));
+        return index.update(FederationSnapshot.read(store).objects(), PersistentMap.empty());
     }
 
     @Override

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -22,6 +23,11 @@ public record ClusterName(@JsonValue String value) implements Comparable<Cluster
                             + "\" is not a cluster name: use at most 63 lower-case letters, digits"
                             + " and '-', as in aws-frankfurt");
         }
+    }
+
+    /** Returns the name; empty if the text is not a DNS label. */
+    public static Optional<ClusterName> tryParse(String text) {
+        return Optional.of(text).filter(DNS_LABEL.asMatchPredicate()).map(ClusterName::new);
     }
 
     /**

@@ -126,6 +126,14 @@ public record ResourceType(String group, String plural) implements Comparable<Re
         return SECRET_TYPES.contains(this);
     }
 
+    /** Parses the result of {@link #toString}. */
+    public static ResourceType parse(String name) {
+        int dot = name.indexOf('.');
+        return dot < 0
+                ? new ResourceType("", name)
+                : new ResourceType(name.substring(dot + 1), name.substring(0, dot));
+    }
+
     /**
      * Returns the group of an apiVersion: {@code apps} for {@code apps/v1}, empty for {@code v1}.
      */

@@ -35,4 +35,9 @@ public final class StoreException extends RuntimeException {
     public Reason reason() {
         return reason;
     }
+
+    /** Returns true if a write has failed because of its own size, and not of the store's state. */
+    public boolean isRefusal() {
+        return reason() == Reason.QUOTA_EXCEEDED || reason() == Reason.TOO_LARGE;
+    }
 }

@@ -3,6 +3,7 @@ package dev.portolan.control.store.state;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberNodes;
+import dev.portolan.model.collection.PersistentSortedMap;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlanCommitter.CapacityShortage;
 import dev.portolan.model.placement.PlanCommitter.QuotaViolation;

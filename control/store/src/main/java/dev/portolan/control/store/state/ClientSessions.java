@@ -1,5 +1,6 @@
 package dev.portolan.control.store.state;
 
+import dev.portolan.model.collection.PersistentSortedMap;
 import dev.portolan.model.resource.StoredObject;
 
 import java.util.Collections;

@@ -2,6 +2,7 @@ package dev.portolan.control.store.state;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.collection.PersistentSortedMap;
 import dev.portolan.model.placement.PlanCommitter.QuotaViolation;
 import dev.portolan.model.policy.PlacementQuota;
 import dev.portolan.model.policy.QuotaLimit;

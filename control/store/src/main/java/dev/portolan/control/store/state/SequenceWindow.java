@@ -1,5 +1,7 @@
 package dev.portolan.control.store.state;
 
+import dev.portolan.model.collection.PersistentSortedMap;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
