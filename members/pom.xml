@@ -61,6 +61,12 @@
     </dependency>
     <dependency>
       <groupId>dev.portolan</groupId>
+      <artifactId>portolan-controller</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.portolan</groupId>
       <artifactId>portolan-control-store</artifactId>
       <scope>test</scope>
     </dependency>

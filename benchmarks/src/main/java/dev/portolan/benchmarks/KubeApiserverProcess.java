@@ -15,10 +15,11 @@ import java.util.List;
 import java.util.Optional;
 
 /** A real kube-apiserver with RBAC in a child process, and an administrator's client for it. */
-public record KubeApiserverProcess(ChildProcess process, String url, ControlClient api)
+public record KubeApiserverProcess(
+        ChildProcess process, String url, Kubeconfig kubeconfig, ControlClient api)
         implements AutoCloseable {
     /**
-     * Returns once the server has created its default namespace.
+     * Returns once the server has created its default namespace. Several servers can share an etcd.
      *
      * @param daemon a running daemon, whose administrator's token and keys the server reuses
      */
@@ -30,17 +31,19 @@ public record KubeApiserverProcess(ChildProcess process, String url, ControlClie
         Path tokens =
                 Files.writeString(
                         directory.resolve("kube-tokens"), token + ",admin,admin,system:masters\n");
+        String name = "kube-" + port;
         Path signingKey = directory.resolve("pki").resolve("ca.key");
         ChildProcess process =
                 ChildProcess.start(
-                        "kube-apiserver",
+                        name,
                         List.of(
                                 BenchmarkTool.KUBE_APISERVER.executable(),
                                 "--etcd-servers=" + etcd.endpoints().getFirst(),
+                                "--etcd-prefix=/" + name,
                                 "--bind-address=127.0.0.1",
                                 "--advertise-address=127.0.0.1",
                                 "--secure-port=" + port,
-                                "--cert-dir=" + directory.resolve("kube"),
+                                "--cert-dir=" + directory.resolve(name),
                                 "--token-auth-file=" + tokens,
                                 "--authorization-mode=RBAC",
                                 "--service-account-key-file=" + signingKey.resolveSibling("ca.crt"),
@@ -50,27 +53,27 @@ public record KubeApiserverProcess(ChildProcess process, String url, ControlClie
                                 "--endpoint-reconciler-type=none"),
                         directory);
         String url = "https://127.0.0.1:" + port;
-        UserKubeconfig kubeconfig =
+        Kubeconfig kubeconfig =
                 BenchmarkPoller.until(
                         Duration.ofMinutes(2),
                         "kube-apiserver's default namespace",
                         () -> {
                             process.requireAlive();
-                            return kubeconfigIfServing(url, directory.resolve("kube"), token);
+                            return kubeconfigIfServing(url, directory.resolve(name), token);
                         });
-        return new KubeApiserverProcess(process, url, new ControlClient(kubeconfig));
+        return new KubeApiserverProcess(process, url, kubeconfig, clientOf(kubeconfig));
     }
 
-    private static Optional<UserKubeconfig> kubeconfigIfServing(
+    private static ControlClient clientOf(Kubeconfig kubeconfig) {
+        return new ControlClient(UserKubeconfig.parse("kube", kubeconfig.toYaml()));
+    }
+
+    private static Optional<Kubeconfig> kubeconfigIfServing(
             String url, Path certificates, String token) {
         try {
             String authority = Files.readString(certificates.resolve("apiserver.crt"));
-            UserKubeconfig kubeconfig =
-                    UserKubeconfig.parse(
-                            "kube",
-                            new Kubeconfig("kube", url, authority, new Kubeconfig.Token(token))
-                                    .toYaml());
-            try (var client = new ControlClient(kubeconfig)) {
+            var kubeconfig = new Kubeconfig("kube", url, authority, new Kubeconfig.Token(token));
+            try (var client = clientOf(kubeconfig)) {
                 return client.find("/api/v1/namespaces/default").map(_ -> kubeconfig);
             }
         } catch (IOException | ClientException stillStarting) {

@@ -11,12 +11,15 @@ import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.Write;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,10 +115,45 @@ class ControllerTest {
         assertThat(events).isEmpty();
     }
 
+    @Test
+    void aWriteThatIsTooLargeGetsAnEventAndStopsNoOther() {
+        var secret = new ResourceKey(ResourceType.SECRETS, WEB.namespace(), "made");
+        store.write(creationOf(WEB));
+        Write tooLarge = new Write.Update(WEB, Document.empty(), Optional.empty());
+        var limited =
+                (ResourceStore)
+                        Proxy.newProxyInstance(
+                                getClass().getClassLoader(),
+                                new Class<?>[] {ResourceStore.class},
+                                (_, method, arguments) -> {
+                                    if (method.getName().equals("write")
+                                            && (arguments[0] instanceof List<?> batch
+                                                            ? batch
+                                                            : List.of(arguments[0]))
+                                                    .contains(tooLarge)) {
+                                        throw new StoreException(
+                                                StoreException.Reason.TOO_LARGE, "too large");
+                                    }
+                                    return method.invoke(store, arguments);
+                                });
+        start(
+                limited,
+                controller(_ -> ReconcileResult.write(List.of(tooLarge, creationOf(secret)))));
+
+        driver.advance(Duration.ZERO);
+
+        assertThat(store.get(secret, ReadConsistency.LOCAL)).isPresent();
+        assertThat(events).containsExactly("web SetAside");
+    }
+
     private void start(Controller<?> controller) {
+        start(store, controller);
+    }
+
+    private void start(ResourceStore target, Controller<?> controller) {
         driver =
                 new VirtualTimeDriver(
-                        store,
+                        target,
                         new Term(1),
                         (object, _, reason, _) -> events.add(object.key().name() + " " + reason),
                         List.of(controller));

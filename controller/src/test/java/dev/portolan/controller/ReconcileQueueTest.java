@@ -31,6 +31,19 @@ class ReconcileQueueTest {
     }
 
     @Test
+    void aStuckPartitionDelaysNoOther() {
+        var partitioned =
+                new ReconcileQueue<>(
+                        controller(_ -> ReconcileResult.DONE)
+                                .partitionedBy(key -> key.name().charAt(0)));
+        List.of("a1", "a2", "b1").forEach(name -> partitioned.add(key("shop", name), 0));
+
+        assertThat(partitioned.poll(0)).contains(key("shop", "a1"));
+        assertThat(partitioned.poll(0)).contains(key("shop", "b1"));
+        assertThat(partitioned.poll(0)).isEmpty();
+    }
+
+    @Test
     void aStuckNamespaceHoldsOneWorker() {
         queue.add(key("stuck", "a"), 0);
         queue.add(key("stuck", "b"), 0);

@@ -164,10 +164,7 @@ public final class RolloutHistoryStore implements ResourceStore {
         try {
             return commit(update);
         } catch (StoreException e) {
-            boolean noRoom =
-                    e.reason() == StoreException.Reason.QUOTA_EXCEEDED
-                            || e.reason() == StoreException.Reason.TOO_LARGE;
-            if (!noRoom || update.added().isEmpty()) {
+            if (!e.isRefusal() || update.added().isEmpty()) {
                 throw e;
             }
             WriteOutcome outcome = commit(update.withoutAdded());

@@ -14,6 +14,7 @@ import dev.portolan.benchmarks.members.AutoscalerSuite;
 import dev.portolan.benchmarks.members.DaemonMemorySuite;
 import dev.portolan.benchmarks.members.EtcdEngineSuite;
 import dev.portolan.benchmarks.members.FleetSuite;
+import dev.portolan.benchmarks.members.GrowthSuite;
 import dev.portolan.benchmarks.members.IdleMembersSuite;
 import dev.portolan.benchmarks.members.LostMemberSuite;
 import dev.portolan.benchmarks.members.MembersSuite;
@@ -62,6 +63,7 @@ public final class BenchCommand implements Callable<Integer> {
                     new LostMemberSuite(),
                     new IdleMembersSuite(),
                     new DaemonMemorySuite(),
+                    new GrowthSuite(),
                     new RealMembersSuite(),
                     new VolumesSuite(),
                     new CliSuite());

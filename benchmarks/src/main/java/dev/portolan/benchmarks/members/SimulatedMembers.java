@@ -1,5 +1,6 @@
 package dev.portolan.benchmarks.members;
 
+import dev.portolan.api.security.Kubeconfig;
 import dev.portolan.benchmarks.BenchmarkDaemon;
 import dev.portolan.benchmarks.BenchmarkPoller;
 import dev.portolan.members.agent.AgentTiming;
@@ -94,16 +95,8 @@ final class SimulatedMembers implements AutoCloseable {
 
     /** Registers all members, and returns once they are healthy. */
     void join(BenchmarkDaemon daemon) {
-        for (SimulatedCluster member : all()) {
-            daemon.create(
-                    "/api/v1/namespaces/portolan-system/secrets",
-                    """
-                    {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "%s"}, "stringData": %s}
-                    """
-                            .formatted(
-                                    member.name(),
-                                    Json.tree(Map.of("kubeconfig", member.kubeconfig().toYaml()))));
-        }
+        all().forEach(member ->
+                storeCredentials(daemon, member.name().value(), member.kubeconfig()));
         for (SimulatedCluster member : all()) {
             daemon.create(
                     MEMBER_CLUSTERS,
@@ -118,6 +111,15 @@ final class SimulatedMembers implements AutoCloseable {
                 Duration.ofSeconds(2),
                 "all members to become healthy",
                 () -> Optional.of(areHealthy(daemon)).filter(healthy -> healthy));
+    }
+
+    static void storeCredentials(BenchmarkDaemon daemon, String member, Kubeconfig kubeconfig) {
+        daemon.create(
+                "/api/v1/namespaces/portolan-system/secrets",
+                """
+                {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "%s"}, "stringData": %s}
+                """
+                        .formatted(member, Json.tree(Map.of("kubeconfig", kubeconfig.toYaml()))));
     }
 
     /** Returns true if every member is Ready, with an inventory and a fresh heartbeat. */

@@ -2,6 +2,8 @@ package dev.portolan.members.desired;
 
 import com.google.common.collect.Sets;
 
+import dev.portolan.members.apply.DesiredObject;
+import dev.portolan.members.apply.DesiredState;
 import dev.portolan.members.desired.FederationSnapshot.Member;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.collection.PersistentMap;
@@ -15,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The differences between two snapshots, from which controllers find their keys. Immutable.
@@ -42,6 +45,11 @@ public record FederationChange(
                         .flatMap(old -> after.desired(key).filter(old::isPropagatedLike))
                         .isPresent());
         desired.addAll(
+                desired.stream()
+                        .filter(key -> isProtected(key, before) != isProtected(key, after))
+                        .flatMap(key -> neededBy(key, after))
+                        .toList());
+        desired.addAll(
                 PersistentMap.changedKeys(before.controls().uses(), after.controls().uses()));
         desired.addAll(
                 PersistentSet.changedElements(
@@ -64,6 +72,18 @@ public record FederationChange(
                 desired,
                 PersistentMap.changedKeys(before.members(), after.members()),
                 services);
+    }
+
+    private static boolean isProtected(ResourceKey key, FederationSnapshot snapshot) {
+        return snapshot.desired(key).filter(DesiredObject::isProtected).isPresent();
+    }
+
+    /** Returns the objects that no suspension keeps from a protected workload. */
+    private static Stream<ResourceKey> neededBy(ResourceKey workload, FederationSnapshot snapshot) {
+        return Stream.concat(
+                DesiredState.prerequisitesOf(workload).stream(),
+                snapshot.placementOf(workload).stream()
+                        .flatMap(placement -> placement.objects(workload)));
     }
 
     private static List<ResourceKey> inNamespacesWithOtherHolds(

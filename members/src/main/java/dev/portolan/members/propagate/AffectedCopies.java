@@ -62,7 +62,10 @@ final class AffectedCopies {
         for (ResourceKey key : change.desired()) {
             boolean wasPlaced = before.membersOf(key).contains(member);
             boolean isPlaced = after.membersOf(key).contains(member);
-            if (wasPlaced || isPlaced || view.managedObjects().containsKey(key)) {
+            if (wasPlaced
+                    || isPlaced
+                    || view.managedObjects().containsKey(key)
+                    || after.isPrerequisite(key, member)) {
                 keys.add(key);
             }
             if (wasPlaced != isPlaced) {

@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Consumer;
@@ -24,9 +25,10 @@ import java.util.stream.Stream;
  * Orders the writes to one member, although each object is reconciled by itself. Applies go by
  * ascending {@link ApplyTier}, and then deletes by descending tier.
  *
- * <p>A write waits only for objects of its namespace or of the cluster scope, only for changes up
- * to its own, and only until they have been tried once. So a failing or busy object holds up
- * nothing for long. Not thread-safe.
+ * <p>A write waits only for objects of its namespace or of the cluster scope, and only until they
+ * have been tried once, so a failing object holds up nothing. An apply waits for the changes up to
+ * its own. A delete waits for all, because any of them may give a workload a reason to keep the
+ * object. Not thread-safe.
  */
 final class WriteOrder {
     private static final int TIERS = ApplyTier.values().length;
@@ -36,7 +38,7 @@ final class WriteOrder {
      *
      * @param rank its place in the order; that of an apply until it is known to be a delete
      * @param first the number of its oldest such change
-     * @param last the number of its newest change
+     * @param last the number of the newest change that it waits for
      */
     private record Pending(ResourceKey key, int rank, long first, long last) {}
 
@@ -112,15 +114,15 @@ final class WriteOrder {
      */
     boolean tryWrite(ResourceKey key, boolean isDelete) {
         Pending before = remove(key);
-        if (before == null) {
+        if (before == null && !isDelete) {
             return true;
         }
+        long first = before == null ? changes : before.first();
         var write =
-                new Pending(
-                        key,
-                        isDelete ? 2 * TIERS - 1 - applyRank(key) : applyRank(key),
-                        before.first(),
-                        before.last());
+                isDelete
+                        ? new Pending(key, 2 * TIERS - 1 - applyRank(key), first, changes)
+                        : new Pending(
+                                key, applyRank(key), first, Objects.requireNonNull(before).last());
         Scope scope = add(write);
         wakeAfter(key);
         boolean isBlocked = isBlocked(write);
@@ -136,7 +138,7 @@ final class WriteOrder {
         if (before == null) {
             return;
         }
-        if (before.last() > change) {
+        if (!isDelete(before) && before.last() > change) {
             add(
                     new Pending(
                             key,
@@ -181,6 +183,10 @@ final class WriteOrder {
                     });
         }
         return write;
+    }
+
+    private static boolean isDelete(Pending write) {
+        return write.rank() >= TIERS;
     }
 
     private static int applyRank(ResourceKey key) {

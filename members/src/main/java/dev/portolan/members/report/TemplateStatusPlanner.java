@@ -80,11 +80,17 @@ final class TemplateStatusPlanner {
     private Optional<Write> planPlacement(
             Placement placement, DesiredObject desired, Map<ClusterName, Boolean> upToDate) {
         StoredObject stored = snapshot.objects().find(placement.key()).orElseThrow();
+        // A new leader must not rewrite every Placement twice while it lists the members.
+        boolean wasApplied =
+                placement.status().conditions().stream()
+                        .anyMatch(condition ->
+                                condition.type().equals(Placement.APPLIED) && condition.isTrue());
         Map<ClusterName, Boolean> onTarget =
                 Maps.transformEntries(
                         upToDate,
                         (member, applied) ->
-                                applied && !snapshot.staging().isBehind(desired.key(), member));
+                                (applied || (wasApplied && awaitsObservation(member)))
+                                        && !snapshot.staging().isBehind(desired.key(), member));
         Optional<Document> next =
                 PlacementStatusBuilder.next(
                         stored.content(), placement, desired.key(), views, onTarget, now);
@@ -92,6 +98,12 @@ final class TemplateStatusPlanner {
                 .next(next.orElse(stored.content()), placement, desired.template())
                 .or(() -> next)
                 .map(changed -> update(stored, changed));
+    }
+
+    private boolean awaitsObservation(ClusterName member) {
+        MemberView view = views.get(member);
+        return snapshot.members().containsKey(member)
+                && (view == null || (!view.observed() && view.health().ready().orElse(true)));
     }
 
     /** An unplaced template is updated only if it still has an aggregated status. */

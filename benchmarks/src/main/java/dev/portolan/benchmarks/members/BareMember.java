@@ -1,0 +1,111 @@
+package dev.portolan.benchmarks.members;
+
+import dev.portolan.benchmarks.BenchmarkDaemon;
+import dev.portolan.benchmarks.BenchmarkPoller;
+import dev.portolan.benchmarks.KubeApiserverProcess;
+import dev.portolan.daemon.client.ControlClient;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.net.Pem;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * A member that is only a kube-apiserver with one large Node. No controller runs in it, so it
+ * changes only when it is told to.
+ */
+record BareMember(String name, KubeApiserverProcess server) implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    /** Returns once the daemon has the member's inventory. */
+    void join(BenchmarkDaemon daemon) {
+        send(
+                "POST",
+                "/api/v1/nodes",
+                "application/json",
+                """
+                {"apiVersion": "v1", "kind": "Node", "metadata": {"name": "large"},
+                 "status": {"allocatable": {"cpu": "100000", "memory": "100Ti", "pods": "100000"},
+                            "conditions": [{"type": "Ready", "status": "True"}]}}
+                """);
+        SimulatedMembers.storeCredentials(daemon, name, server.kubeconfig());
+        daemon.create(
+                SimulatedMembers.MEMBER_CLUSTERS,
+                """
+                {"apiVersion": "portolan.dev/v1alpha1", "kind": "MemberCluster", "metadata": {"name": "%1$s"},
+                 "spec": {"credentialsRef": {"namespace": "portolan-system", "name": "%1$s"}}}
+                """
+                        .formatted(name));
+        BenchmarkPoller.until(
+                TIMEOUT,
+                name + " to become Ready",
+                () ->
+                        daemon.api()
+                                .find(SimulatedMembers.MEMBER_CLUSTERS + "/" + name)
+                                .map(MemberCluster::read)
+                                .filter(member ->
+                                        member.isReady()
+                                                && !member.status().nodeShapes().isEmpty()));
+    }
+
+    /** Sets the status of a Deployment of one replica, as its controller would. */
+    void setReady(String deployment, boolean ready) {
+        send(
+                "PATCH",
+                deployment + "/status",
+                "application/merge-patch+json",
+                """
+                {"status": {"replicas": 1, "updatedReplicas": 1, "readyReplicas": %d}}
+                """
+                        .formatted(ready ? 1 : 0));
+    }
+
+    /**
+     * Sends each version of one Deployment to a listener, as a line of JSON, until the client is
+     * shut down.
+     */
+    HttpClient watch(String collection, String deployment, String token, Consumer<String> listener)
+            throws IOException, InterruptedException {
+        HttpClient client =
+                HttpClient.newBuilder()
+                        .sslContext(
+                                Pem.sslContextTrusting(
+                                        name, server.kubeconfig().caCertificatePem()))
+                        .build();
+        var request =
+                HttpRequest.newBuilder(
+                                URI.create(
+                                        server.url()
+                                                + collection
+                                                + "?watch=true&fieldSelector=metadata.name%3D"
+                                                + deployment))
+                        .header("Authorization", "Bearer " + token)
+                        .build();
+        Stream<String> lines = client.send(request, HttpResponse.BodyHandlers.ofLines()).body();
+        Thread.startVirtualThread(() -> {
+            try {
+                lines.forEach(listener);
+            } catch (UncheckedIOException e) {
+                listener.accept("the watch has ended: " + e.getMessage());
+            }
+        });
+        return client;
+    }
+
+    private void send(String method, String path, String contentType, String body) {
+        ControlClient.require(
+                server.api().send(method, path, contentType, body), method + " " + path);
+    }
+
+    @Override
+    public void close() {
+        server.close();
+    }
+}

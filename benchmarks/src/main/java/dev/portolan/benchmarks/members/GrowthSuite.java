@@ -1,0 +1,327 @@
+package dev.portolan.benchmarks.members;
+
+import com.google.common.io.Closer;
+
+import dev.portolan.benchmarks.BenchmarkDaemon;
+import dev.portolan.benchmarks.BenchmarkPoller;
+import dev.portolan.benchmarks.BenchmarkSuite;
+import dev.portolan.benchmarks.BenchmarkTool;
+import dev.portolan.benchmarks.DaemonLauncher;
+import dev.portolan.benchmarks.KubeApiserverProcess;
+import dev.portolan.benchmarks.ResidentMemory;
+import dev.portolan.benchmarks.ResultRow;
+import dev.portolan.benchmarks.ScratchDirectory;
+import dev.portolan.control.engines.LocalEtcdCluster;
+import dev.portolan.model.placement.Placement;
+
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/**
+ * The suite {@code portolan bench growth}: the cost of a change while one federation grows. A
+ * daemon at its defaults has three {@link BareMember}s. Each Deployment has three replicas, one in
+ * each member, and each namespace has 100 Deployments.
+ */
+public final class GrowthSuite implements BenchmarkSuite {
+    private static final int DEPLOYMENTS_PER_NAMESPACE = 100;
+    private static final int LOADING_CLIENTS = 4;
+    private static final int STATUS_CHANGES_PER_SECOND = 10;
+    private static final Duration TIMEOUT = Duration.ofMinutes(15);
+
+    /** The time after an edit in which its status is written, and whose CPU time counts for it. */
+    private static final Duration AFTER_EDIT = Duration.ofMillis(200);
+
+    private static final String POLICY =
+            """
+            {"apiVersion": "portolan.dev/v1alpha1", "kind": "ClusterPlacementPolicy", "metadata": {"name": "all"},
+             "spec": {"resourceSelectors": [{"apiVersion": "apps/v1", "kind": "Deployment"}],
+                      "replicas": {"mode": "Divide"}, "spread": [{"by": "cluster", "minGroups": 3}]}}
+            """;
+
+    private record EditCost(double medianMillis, double cpuMillis) {}
+
+    @Override
+    public String name() {
+        return "growth";
+    }
+
+    @Override
+    public List<BenchmarkTool> requiredTools() {
+        return List.of(BenchmarkTool.ETCD, BenchmarkTool.KUBE_APISERVER);
+    }
+
+    @Override
+    public void run(boolean quick, Consumer<ResultRow> rows) throws Exception {
+        try (var directory = ScratchDirectory.create("portolan-bench-growth");
+                var closer = Closer.create()) {
+            var launcher = new DaemonLauncher(directory.path(), "bench");
+            var daemon = BenchmarkDaemon.await(launcher, launcher.startAlone(""));
+            closer.register(daemon::close);
+            var etcd =
+                    LocalEtcdCluster.start(
+                            Path.of(BenchmarkTool.ETCD.executable()), 1, directory.path());
+            closer.register(etcd::close);
+            List<BareMember> members = new ArrayList<>();
+            for (String name : List.of("a", "b", "c")) {
+                var member = new BareMember(name, KubeApiserverProcess.start(etcd, launcher));
+                closer.register(member::close);
+                member.join(daemon);
+                members.add(member);
+            }
+            daemon.create("/apis/portolan.dev/v1alpha1/clusterplacementpolicies", POLICY);
+            new Federation(daemon, members, launcher.adminToken(), quick).measure(rows);
+        }
+    }
+
+    private static final class Federation {
+        private final BenchmarkDaemon daemon;
+        private final List<BareMember> members;
+        private final String token;
+        private final boolean quick;
+        private int deployments;
+        private int edits;
+
+        Federation(BenchmarkDaemon daemon, List<BareMember> members, String token, boolean quick) {
+            this.daemon = daemon;
+            this.members = members;
+            this.token = token;
+            this.quick = quick;
+        }
+
+        void measure(Consumer<ResultRow> rows) throws Exception {
+            Duration loading = growTo(100);
+            EditCost small = measureEdits(quick ? 20 : 300);
+            if (!quick) {
+                loading = loading.plus(growTo(1_000));
+                rows.accept(memoryRow(400));
+            }
+            loading = loading.plus(growTo(quick ? 500 : 10_000));
+            rows.accept(
+                    ResultRow.of(
+                            atSize("the daemon's CPU for loading each Deployment"),
+                            (double) loading.toMillis() / deployments,
+                            "ms",
+                            new ResultRow.Goal.AtMost(8)));
+            rows.accept(memoryRow(800));
+
+            EditCost large = measureEdits(quick ? 20 : 100);
+            compare(
+                            "one edit, until all members have it, median",
+                            large.medianMillis(),
+                            small.medianMillis(),
+                            50)
+                    .forEach(rows);
+            compare("the daemon's CPU for one edit", large.cpuMillis(), small.cpuMillis(), 30)
+                    .forEach(rows);
+            rows.accept(
+                    ResultRow.of(
+                            atSize("ten status changes a second in the members"),
+                            measureStatusChanges(),
+                            "% of a core",
+                            new ResultRow.Goal.AtMost(10)));
+        }
+
+        private List<ResultRow> compare(
+                String label, double large, double small, double goalMillis) {
+            return List.of(
+                    ResultRow.of(atSize(label), large, "ms", new ResultRow.Goal.AtMost(goalMillis)),
+                    new ResultRow(
+                            atSize(label) + ", against 100",
+                            large / small,
+                            "times",
+                            new ResultRow.Goal.AtMost(1.5),
+                            Optional.of(String.format(Locale.ROOT, "at 100: %.1f ms", small))));
+        }
+
+        private String atSize(String label) {
+            return String.format(Locale.ROOT, "%s, at %,d Deployments", label, deployments);
+        }
+
+        /** Returns the daemon's CPU time until every new Placement has been applied. */
+        private Duration growTo(int size) throws Exception {
+            Duration before = daemon.process().cpuTime();
+            List<Callable<Integer>> namespaces =
+                    IntStream.range(
+                                    deployments / DEPLOYMENTS_PER_NAMESPACE,
+                                    size / DEPLOYMENTS_PER_NAMESPACE)
+                            .<Callable<Integer>>mapToObj(number -> () -> fill(number))
+                            .toList();
+            try (var clients = Executors.newFixedThreadPool(LOADING_CLIENTS)) {
+                for (Future<Integer> filled : clients.invokeAll(namespaces)) {
+                    awaitApplied(filled.get());
+                }
+            }
+            deployments = size;
+            return daemon.process().cpuTime().minus(before);
+        }
+
+        private int fill(int namespace) {
+            daemon.create(
+                    "/api/v1/namespaces",
+                    """
+                    {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "team-%d"}}
+                    """
+                            .formatted(namespace));
+            for (int i = 0; i < DEPLOYMENTS_PER_NAMESPACE; i++) {
+                String name = "web-" + i;
+                daemon.create(
+                        collection(namespace),
+                        PropagationLatencyBenchmark.deployment(name)
+                                .edit(root -> {
+                                    root.putObject("metadata").put("name", name);
+                                    root.withObject("/spec").put("replicas", members.size());
+                                })
+                                .toJson());
+            }
+            return namespace;
+        }
+
+        private void awaitApplied(int namespace) {
+            BenchmarkPoller.untilTrue(
+                    TIMEOUT,
+                    Duration.ofSeconds(2),
+                    "the copies of team-" + namespace,
+                    () ->
+                            daemon
+                                            .api()
+                                            .list(
+                                                    "/apis/portolan.dev/v1alpha1/namespaces/team-%d/placements"
+                                                            .formatted(namespace))
+                                            .stream()
+                                            .map(Placement::read)
+                                            .filter(placement ->
+                                                    placement.spec().clusters().size()
+                                                                    == members.size()
+                                                            && placement
+                                                                    .status()
+                                                                    .conditions()
+                                                                    .stream()
+                                                                    .anyMatch(condition ->
+                                                                            condition
+                                                                                            .type()
+                                                                                            .equals(
+                                                                                                    Placement
+                                                                                                            .APPLIED)
+                                                                                    && condition
+                                                                                            .isTrue()))
+                                            .count()
+                                    == DEPLOYMENTS_PER_NAMESPACE);
+        }
+
+        /** Waits until the heap has shrunk, which takes 15 quiet seconds. */
+        private ResultRow memoryRow(double goalMebibytes) throws IOException, InterruptedException {
+            Thread.sleep(Duration.ofSeconds(quick ? 1 : 35));
+            ResidentMemory memory = daemon.memory();
+            return new ResultRow(
+                    atSize("resident memory"),
+                    memory.mebibytes(),
+                    "MiB",
+                    new ResultRow.Goal.AtMost(goalMebibytes),
+                    Optional.of("its own peak: %.0f MiB".formatted(memory.peakMebibytes())));
+        }
+
+        private EditCost measureEdits(int warmUps) throws Exception {
+            BlockingQueue<String> arrivals = new LinkedBlockingQueue<>();
+            List<HttpClient> watches = new ArrayList<>();
+            try {
+                for (BareMember member : members) {
+                    watches.add(member.watch(collection(0), "web-0", token, arrivals::add));
+                }
+                for (int i = 0; i < warmUps; i++) {
+                    var _ = edit(arrivals);
+                    Thread.sleep(AFTER_EDIT.dividedBy(2));
+                }
+                int count = quick ? 10 : 100;
+                Duration before = daemon.process().cpuTime();
+                LatencySamples samples =
+                        LatencySamples.collect(
+                                0,
+                                count,
+                                _ -> {
+                                    double millis = edit(arrivals);
+                                    Thread.sleep(AFTER_EDIT);
+                                    return millis;
+                                });
+                return new EditCost(
+                        samples.quantile(0.5),
+                        (double) daemon.process().cpuTime().minus(before).toMillis() / count);
+            } finally {
+                watches.forEach(HttpClient::shutdownNow);
+            }
+        }
+
+        /**
+         * Changes an image, and returns the milliseconds from the start of the request to the last
+         * member's watch event.
+         */
+        private double edit(BlockingQueue<String> arrivals) throws InterruptedException {
+            String image = "\"nginx:edit-" + edits++ + "\"";
+            long startNanos = System.nanoTime();
+            daemon.patch(
+                    collection(0) + "/web-0",
+                    """
+                    {"spec": {"template": {"spec": {"containers": [{"name": "main", "image": %s}]}}}}
+                    """
+                            .formatted(image));
+            for (int arrived = 0; arrived < members.size(); ) {
+                String event =
+                        Objects.requireNonNull(
+                                arrivals.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS),
+                                "the edit has not arrived");
+                arrived += event.contains(image) ? 1 : 0;
+            }
+            return (System.nanoTime() - startNanos) / 1e6;
+        }
+
+        /**
+         * Changes another Deployment each time, and returns the daemon's CPU use after a warm-up.
+         */
+        private double measureStatusChanges() throws Exception {
+            var changes = new AtomicInteger();
+            try (var timer = Executors.newSingleThreadScheduledExecutor()) {
+                Future<?> changing =
+                        timer.scheduleAtFixedRate(
+                                () -> {
+                                    int change = changes.getAndIncrement();
+                                    int number = (int) (7_919L * change % deployments);
+                                    members.get(number % members.size())
+                                            .setReady(
+                                                    collection(number / DEPLOYMENTS_PER_NAMESPACE)
+                                                            + "/web-"
+                                                            + number % DEPLOYMENTS_PER_NAMESPACE,
+                                                    change / deployments % 2 == 0);
+                                },
+                                0,
+                                1_000 / STATUS_CHANGES_PER_SECOND,
+                                TimeUnit.MILLISECONDS);
+                Duration window = Duration.ofSeconds(quick ? 5 : 30);
+                Thread.sleep(window);
+                double percent = daemon.measureCorePercent(window);
+                if (!changing.cancel(false)) {
+                    var _ = changing.get();
+                }
+                return percent;
+            }
+        }
+
+        private static String collection(int namespace) {
+            return "/apis/apps/v1/namespaces/team-" + namespace + "/deployments";
+        }
+    }
+}
