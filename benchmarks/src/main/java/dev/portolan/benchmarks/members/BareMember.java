@@ -35,6 +35,12 @@ record BareMember(String name, KubeApiserverProcess server) implements AutoClose
                  "status": {"allocatable": {"cpu": "100000", "memory": "100Ti", "pods": "100000"},
                             "conditions": [{"type": "Ready", "status": "True"}]}}
                 """);
+        // Admission taints a new Node as not ready, and no controller would remove that.
+        send(
+                "PATCH",
+                "/api/v1/nodes/large",
+                "application/merge-patch+json",
+                "{\"spec\": {\"taints\": null}}");
         SimulatedMembers.storeCredentials(daemon, name, server.kubeconfig());
         daemon.create(
                 SimulatedMembers.MEMBER_CLUSTERS,

@@ -42,7 +42,7 @@ public final class GrowthSuite implements BenchmarkSuite {
     private static final int DEPLOYMENTS_PER_NAMESPACE = 100;
     private static final int LOADING_CLIENTS = 4;
     private static final int STATUS_CHANGES_PER_SECOND = 10;
-    private static final Duration TIMEOUT = Duration.ofMinutes(15);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     /** The time after an edit in which its status is written, and whose CPU time counts for it. */
     private static final Duration AFTER_EDIT = Duration.ofMillis(200);
