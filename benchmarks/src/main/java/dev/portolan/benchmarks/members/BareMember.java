@@ -90,7 +90,7 @@ record BareMember(String name, KubeApiserverProcess server) implements AutoClose
                                 URI.create(
                                         server.url()
                                                 + collection
-                                                + "?watch=true&fieldSelector=metadata.name%3D"
+                                                + "?watch=true&resourceVersion=0&fieldSelector=metadata.name%3D"
                                                 + deployment))
                         .header("Authorization", "Bearer " + token)
                         .build();

@@ -221,7 +221,9 @@ final class ApplyPlanner {
                 context.facts().autoscalers().containsKey(key)
                         && body.at("spec", "replicas").asInt() > 0;
         Optional<String> reason =
-                live.isEmpty() ? Optional.of("new") : reasonToApply(body, live.get(), autoscaled);
+                live.isEmpty()
+                        ? Optional.of(CopyPlan.Apply.NEW)
+                        : reasonToApply(body, live.get(), autoscaled);
         apply = reason.map(text -> new CopyPlan.Apply(key, body, text, live, autoscaled));
     }
 
@@ -231,7 +233,7 @@ final class ApplyPlanner {
      */
     private Optional<String> reasonToApply(Document body, Document copy, boolean autoscaled) {
         if (!ManagedMetadata.contentDigest(copy).equals(ManagedMetadata.contentDigest(body))) {
-            return Optional.of("changed");
+            return Optional.of(CopyPlan.Apply.CHANGED);
         }
         Set<String> drift = DriftDetector.differingPaths(body, copy);
         if (input.driftBaseline().isEmpty() && !drift.isEmpty()) {

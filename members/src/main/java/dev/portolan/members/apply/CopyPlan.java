@@ -64,6 +64,9 @@ public record CopyPlan(
             boolean autoscaled,
             List<FieldPointer> ignored,
             Verb verb) {
+        static final String NEW = "new";
+        static final String CHANGED = "changed";
+
         /** Creates a server-side apply without ignored fields. */
         public Apply(
                 ResourceKey key,
@@ -77,6 +80,14 @@ public record CopyPlan(
         static Apply patch(
                 Verb verb, ResourceKey key, Document patch, String reason, Document copy) {
             return new Apply(key, patch, reason, Optional.of(copy), false, List.of(), verb);
+        }
+
+        /**
+         * Returns true for the apply of a new or changed manifest, as opposed to a repair or a
+         * stop.
+         */
+        public boolean isRoutine() {
+            return reason.equals(NEW) || reason.equals(CHANGED);
         }
 
         Apply with(Document newBody, String newReason, List<FieldPointer> newIgnored) {

@@ -10,9 +10,11 @@ import dev.portolan.model.resource.ResourceKey;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -22,12 +24,14 @@ import java.util.function.Supplier;
  *
  * @param connections returns a member's connection, or throws a {@link MemberException}
  * @param term returns the term while this node still leads in it
+ * @param onRoutineApply receives the member of each apply that is not logged at the default level
  */
 public record ManifestApplier(
         Function<ClusterName, MemberConnection> connections,
         FederationUid federation,
         Supplier<Optional<Term>> term,
-        MemberWriteObserver observer)
+        MemberWriteObserver observer,
+        Consumer<ClusterName> onRoutineApply)
         implements CopyWriter {
     private static final Logger LOG = LoggerFactory.getLogger(ManifestApplier.class);
     private static final String NOT_MANAGED = "is no longer managed by this federation";
@@ -61,11 +65,15 @@ public record ManifestApplier(
                                 apply.cached(),
                                 requireTerm(),
                                 new ApplyGuard(apply, context.adoption()));
-        LOG.info(
-                "event=applied member={} object=\"{}\" why=\"{}\"",
-                context.member(),
-                apply.key(),
-                apply.reason());
+        LOG.atLevel(apply.isRoutine() ? Level.DEBUG : Level.INFO)
+                .log(
+                        "event=applied member={} object=\"{}\" why=\"{}\"",
+                        context.member(),
+                        apply.key(),
+                        apply.reason());
+        if (apply.isRoutine()) {
+            onRoutineApply.accept(context.member());
+        }
         return new ApplyStateMachine.Applied(apply, live);
     }
 

@@ -27,7 +27,7 @@ import java.util.Set;
 /**
  * The inventory objects that one member should have: its ClusterProperties and, if it asks for
  * them, copies of all ClusterProfiles. An object that cannot be written is left out and explained,
- * so that the apply loop does not retry it. Pure.
+ * so that propagation does not retry it. Pure.
  */
 public record MemberInventoryPlan(Map<ResourceKey, Document> objects, Set<Warning> warnings) {
     /** Annotation of a MemberCluster: the member's namespace that gets the ClusterProfiles. */

@@ -22,6 +22,7 @@ import dev.portolan.members.observe.ClusterIdentities;
 import dev.portolan.members.observe.LeaderContext;
 import dev.portolan.members.observe.MemberStatusCache;
 import dev.portolan.members.observe.MemberWorkloads;
+import dev.portolan.members.propagate.ApplySummary;
 import dev.portolan.members.propagate.CopyReconciler;
 import dev.portolan.members.propagate.DerivedObjectsReconciler;
 import dev.portolan.members.propagate.ExportReporter;
@@ -142,6 +143,7 @@ public final class MembersRuntime implements AutoCloseable {
 
     private List<Controller<?>> leaderControllers(
             ResourceStore limitedStore, MemberWriteObserver writes) {
+        var applies = new Listeners<ClusterName>();
         return List.of(
                 FederationFeed.controller(term -> contextOf(term).feed(), deletions),
                 ofMembers(
@@ -165,8 +167,11 @@ public final class MembersRuntime implements AutoCloseable {
                                                 connections::connection,
                                                 federation,
                                                 () -> leadership.leaderTerm().filter(term::equals),
-                                                writes),
+                                                writes,
+                                                applies::publish),
                                         connections::subscribe)),
+                ofMembers("apply-summary", _ -> new ApplySummary(applies))
+                        .withBatchDelay(ApplySummary.PERIOD),
                 ofCopies(
                         "export-status",
                         term -> new ExportReporter(contextOf(term), connections::connection)),

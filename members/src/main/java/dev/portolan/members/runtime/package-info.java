@@ -1,6 +1,6 @@
 /**
  * The wiring of this module on a control node. {@code MembersRuntime} keeps a connection to every
- * member cluster and, on the leader, runs the probe, observe and apply loops of each.
+ * member cluster and, on the leader, probes each and runs their controllers.
  */
 @NullMarked
 package dev.portolan.members.runtime;

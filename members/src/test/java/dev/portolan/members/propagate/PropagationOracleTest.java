@@ -95,6 +95,10 @@ class PropagationOracleTest {
                 checkCopies(federation, members.keySet(), /* timersHaveRun= */ true);
             }
             checkStatus(federation);
+            if (random.nextInt(STEPS) == 0) {
+                federation = new ModelFederation(store, members, deletions, federation.now());
+                federation.watchesLag = seed % 4 == 0;
+            }
         }
     }
 

@@ -16,6 +16,7 @@ import dev.portolan.scheduler.loop.step.SchedulingInput;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 import java.time.Instant;
 import java.time.InstantSource;
@@ -99,6 +100,12 @@ final class SchedulingEffectRunner implements AutoCloseable {
                 call.placement(), call.template().revision(), response);
     }
 
+    /** Returns true for the first placement of an object, if all of it fits. It has an event. */
+    private static boolean isRoutine(SchedulingEffect.Commit effect) {
+        return effect.commit().expected().isEmpty()
+                && effect.event().severity() == EventSink.Severity.Normal;
+    }
+
     private SchedulingInput commit(SchedulingEffect.Commit effect) {
         ResourceKey key = effect.commit().key();
         if (!leadership.leaderTerm().equals(Optional.of(effect.commit().term()))) {
@@ -109,11 +116,12 @@ final class SchedulingEffectRunner implements AutoCloseable {
             PlanCommitter.Outcome outcome = committer.commit(effect.commit());
             switch (outcome) {
                 case PlanCommitter.Committed committed ->
-                        LOG.info(
-                                "event=placed placement={} revision={} decision=\"{}\"",
-                                key,
-                                committed.revision(),
-                                effect.event().message());
+                        LOG.atLevel(isRoutine(effect) ? Level.DEBUG : Level.INFO)
+                                .log(
+                                        "event=placed placement={} revision={} decision=\"{}\"",
+                                        key,
+                                        committed.revision(),
+                                        effect.event().message());
                 case PlanCommitter.Refused refused ->
                         LOG.info(
                                 "event=plan-refused placement={} shortages={}",
