@@ -19,6 +19,7 @@ import dev.portolan.model.collection.PersistentSet;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceRanges;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.CustomKind;
@@ -111,10 +112,13 @@ public final class FederationIndex {
 
         var builder =
                 new DesiredObjectBuilder(
-                        objects::find, recovery::protectionOf, recovery::drillMembersOf);
+                        objects::find, recovery::protectionOf, this::drillMembersOf);
         var reader = new PropagationControlsReader(objects::find, deleted);
         failed.removeAll(outdated.objects());
         outdated.objects().forEach(key -> isolate(key, () -> updateUnstaged(key, builder)));
+        recovery.drilledNamespaces()
+                .forEach(key -> isolate(key, () -> updateUnstaged(key, builder)));
+        outdated.objects().addAll(recovery.drilledNamespaces());
         outdated.objects().forEach(key -> isolate(key, () -> updateUses(key, reader)));
         Set<ResourceKey> pinned =
                 staging.update(
@@ -202,6 +206,15 @@ public final class FederationIndex {
                 .flatMap(key -> objects.find(key).stream())
                 .map(StoredObject::content)
                 .toList();
+    }
+
+    /** A Namespace follows a drill only while it has an object to propagate. */
+    private Set<ClusterName> drillMembersOf(ResourceKey key) {
+        boolean isUnused =
+                key.type().equals(ResourceType.NAMESPACES)
+                        && !ResourceRanges.hasNamespace(
+                                unstaged.keySet(), Namespace.of(key.name()));
+        return isUnused ? Set.of() : recovery.drillMembersOf(key);
     }
 
     private void isolate(ResourceKey key, Runnable work) {

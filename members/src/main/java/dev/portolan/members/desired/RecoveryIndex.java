@@ -45,6 +45,13 @@ final class RecoveryIndex {
         return drillMembers.get(key);
     }
 
+    /** Returns the Namespaces in which a drill runs. */
+    List<ResourceKey> drilledNamespaces() {
+        return drillMembers.keySet().stream()
+                .filter(key -> key.type().equals(ResourceType.NAMESPACES))
+                .toList();
+    }
+
     /**
      * Follows a change, and returns the workloads, Placements and Namespaces whose entries have
      * changed.
