@@ -67,8 +67,14 @@ public final class FederationFeed {
         /** Guarded by this, together with the deletions. */
         private PersistentMap<ResourceKey, StoredObject> objects = PersistentMap.empty();
 
+        /**
+         * The deletions before the first list. They are read after it, so that none falls between
+         * the two.
+         */
+        private Optional<KeptDeletions> earlier;
+
         Indexer(KeptDeletions earlier) {
-            earlier.objects().values().forEach(deletions::remember);
+            this.earlier = Optional.of(earlier);
         }
 
         @Override
@@ -94,6 +100,13 @@ public final class FederationFeed {
             PersistentMap<ResourceKey, StoredObject> stored;
             PersistentMap<ResourceKey, StoredObject> deleted;
             synchronized (this) {
+                earlier.stream()
+                        .flatMap(known -> known.objects().values().stream())
+                        .filter(object ->
+                                !objects.containsKey(object.key())
+                                        && !deletions.objects().containsKey(object.key()))
+                        .forEach(deletions::remember);
+                earlier = Optional.empty();
                 stored = objects;
                 deleted = deletions.objects();
             }
