@@ -33,7 +33,7 @@ grpc:
 console:
   listen: 0.0.0.0:8445              # the web console, or off
 fairness:                           # each user's share of this node; see docs/reference/limits.md
-  cpuPercent: 3                     # average CPU use, as a percentage of all cores
+  cpuPercent: 3                     # for costly requests while users compete; a percentage of all cores
   cpuBurst: 10s                     # CPU time that a user can save up
   watches: 500
 dns:

@@ -9,8 +9,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * Per-user flow control, which divides a node's resources among users by the cost of their
- * requests. A user who exceeds a limit is first delayed and then rejected. Members of {@code
+ * Per-user flow control. Requests queue for the seats of {@link Contention}. While users compete, what a request costs beyond an ordinary one is taken from its user's CPU budget. A user who exceeds a limit is first delayed and then rejected. Members of {@code
  * system:masters} have no CPU limit and larger buffers. One instance serves all ports of a node.
  * Thread-safe.
  */
@@ -21,6 +20,7 @@ public final class FlowControl {
     private final UserFlowAccount.Totals totals = new UserFlowAccount.Totals();
     private final UserFlowAccount.Totals anonymousTotals = new UserFlowAccount.Totals();
     private final UserFlowAccount administrators;
+private final Contention contention = new Contention(Runtime.getRuntime().availableProcessors(), System::nanoTime);
 
     /**
      * Platform threads, because the kernel preempts them and measures their CPU time. Two busy
@@ -38,7 +38,7 @@ public final class FlowControl {
         this.limits = limits;
         administrators =
                 new UserFlowAccount(
-                        UserIdentity.ADMINISTRATORS, true, limits, new UserFlowAccount.Totals());
+                        UserIdentity.ADMINISTRATORS, UserFlowAccount.Kind.ADMINISTRATOR, limits, new UserFlowAccount.Totals(), contention);
     }
 
     /**
@@ -51,7 +51,7 @@ public final class FlowControl {
      *     error response costs too much
      */
     public synchronized Optional<RequestPermit> open(UserIdentity caller, String address) {
-        UserFlowAccount account = accountFor(caller, address);
+        UserFlowAccount account = accountFor(caller, address); account.recordRequest();
         return account.requests.tryAdd(1)
                 ? Optional.of(new RequestPermit(account, limits.maxWait(), executor))
                 : Optional.empty();
@@ -70,6 +70,6 @@ public final class FlowControl {
                 anonymous ? caller.user() + " at " + address : caller.limitedAs(),
                 name ->
                         new UserFlowAccount(
-                                name, false, limits, anonymous ? anonymousTotals : totals));
+                                name, anonymous ? UserFlowAccount.Kind.ANONYMOUS : UserFlowAccount.Kind.AUTHENTICATED, limits, anonymous ? anonymousTotals : totals, contention));
     }
 }

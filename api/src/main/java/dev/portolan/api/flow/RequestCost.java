@@ -11,7 +11,10 @@ import java.util.function.Supplier;
  * {@link RequestPermit#execute} the current thread is running, if any.
  */
 public final class RequestCost {
-    /** Covers parsing, authentication and context switches. */
+    /** Only seats limit a request up to this cost, which covers a write of about 15 KB. */
+static final long ORDINARY_REQUEST_NANOS = 25_000_000;
+
+/** Covers parsing, authentication and context switches. */
     static final long NANOS_PER_REQUEST = 500_000;
 
     /** Starting and ending a watch: two threads, a subscription, and a stream on the event loop. */
@@ -36,14 +39,14 @@ public final class RequestCost {
 
     private static final long LARGE_OBJECT_BYTES = 128 * 1024;
 
-    private static final ScopedValue<UserFlowAccount> CURRENT_ACCOUNT = ScopedValue.newInstance();
+    private static final ScopedValue<RequestPermit> CURRENT_REQUEST = ScopedValue.newInstance();
 
     private RequestCost() {}
 
     /** Charges for a store write. Evaluates {@code bytes} only if there is a user to charge. */
     public static void chargeWrite(LongSupplier bytes) {
-        if (CURRENT_ACCOUNT.isBound()) {
-            CURRENT_ACCOUNT
+        if (CURRENT_REQUEST.isBound()) {
+            CURRENT_REQUEST
                     .get()
                     .charge(NANOS_PER_WRITE + NANOS_PER_STORED_BYTE * bytes.getAsLong());
         }
@@ -55,10 +58,10 @@ public final class RequestCost {
      * at a time.
      */
     public static void lockIfLargeObject(LongSupplier objectBytes) {
-        if (CURRENT_ACCOUNT.isBound()
-                && !CURRENT_ACCOUNT.get().largeObjectLock.isHeldByCurrentThread()
+        if (CURRENT_REQUEST.isBound()
+                && !CURRENT_REQUEST.get().largeObjectLock().isHeldByCurrentThread()
                 && objectBytes.getAsLong() > LARGE_OBJECT_BYTES) {
-            CURRENT_ACCOUNT.get().largeObjectLock.lock();
+            CURRENT_REQUEST.get().largeObjectLock().lock();
         }
     }
 
@@ -68,8 +71,8 @@ public final class RequestCost {
         try {
             return call.get();
         } finally {
-            if (CURRENT_ACCOUNT.isBound()) {
-                CURRENT_ACCOUNT
+            if (CURRENT_REQUEST.isBound()) {
+                CURRENT_REQUEST
                         .get()
                         .charge(Math.min(System.nanoTime() - startNanos, MAX_DELEGATED_NANOS));
             }
@@ -77,15 +80,15 @@ public final class RequestCost {
     }
 
     /** Runs work on the current platform thread, and charges its CPU time. */
-    static <T> T chargeCpuTime(UserFlowAccount account, Supplier<T> work) {
+    static <T> T chargeCpuTime(RequestPermit permit, Supplier<T> work) {
         ThreadMXBean threadBean = ManagementFactory.getThreadMXBean();
         long startNanos = threadBean.getCurrentThreadCpuTime();
         try {
-            return ScopedValue.where(CURRENT_ACCOUNT, account).call(work::get);
+            return ScopedValue.where(CURRENT_REQUEST, permit).call(work::get);
         } finally {
-            account.charge(threadBean.getCurrentThreadCpuTime() - startNanos);
-            if (account.largeObjectLock.isHeldByCurrentThread()) {
-                account.largeObjectLock.unlock();
+            permit.charge(threadBean.getCurrentThreadCpuTime() - startNanos);
+            if (permit.largeObjectLock().isHeldByCurrentThread()) {
+                permit.largeObjectLock().unlock();
             }
         }
     }

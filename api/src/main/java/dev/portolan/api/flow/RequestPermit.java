@@ -1,5 +1,7 @@
 package dev.portolan.api.flow;
 
+import java.util.concurrent.locks.ReentrantLock;
+
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -30,7 +32,8 @@ public final class RequestPermit implements AutoCloseable {
     private final ExecutorService executor;
 
     // guarded by this
-    private long bodyBytes;
+    private long allowanceNanos;
+private long bodyBytes;
     private boolean isWatch;
     private boolean isPodStream;
     private boolean closed;
@@ -39,7 +42,19 @@ public final class RequestPermit implements AutoCloseable {
         this.account = account;
         this.maxWaitNanos = maxWait.toNanos();
         this.executor = executor;
-    }
+allowanceNanos = account.kind == UserFlowAccount.Kind.ANONYMOUS ? 0 : RequestCost.ORDINARY_REQUEST_NANOS;
+}
+
+/** Charges the user for what this request costs beyond an ordinary one. */
+synchronized void charge(long cpuNanos) {
+ long freeNanos = Math.min(allowanceNanos, cpuNanos);
+ allowanceNanos -= freeNanos;
+ account.charge(cpuNanos - freeNanos);
+}
+
+ReentrantLock largeObjectLock() {
+ return account.largeObjectLock;
+}
 
     /**
      * Charges the fixed request cost, or rejects the request before its body is buffered if it
@@ -51,7 +66,7 @@ public final class RequestPermit implements AutoCloseable {
             throw account.throttled("has too many open requests");
         }
         var _ = account.cpuDelayNanos(System.nanoTime() + maxWaitNanos);
-        account.charge(RequestCost.NANOS_PER_REQUEST);
+        charge(RequestCost.NANOS_PER_REQUEST);
     }
 
     /** Reserves memory for input until the permit is closed. */
@@ -63,7 +78,7 @@ public final class RequestPermit implements AutoCloseable {
             throw account.throttled("has too many bytes of request bodies in flight");
         }
         bodyBytes += bytes;
-        account.charge(bytes * RequestCost.NANOS_PER_NETWORK_BYTE);
+        charge(bytes * RequestCost.NANOS_PER_NETWORK_BYTE);
     }
 
     /** Counts the request as a watch from now on. */
@@ -71,7 +86,8 @@ public final class RequestPermit implements AutoCloseable {
         if (closed) {
             return;
         }
-        account.charge(RequestCost.NANOS_PER_WATCH);
+        allowanceNanos = 0; // A watch needs no seat, so only its price limits it.
+charge(RequestCost.NANOS_PER_WATCH);
         if (!account.watches.tryAdd(1)) {
             throw account.throttled("has too many open watches");
         }
@@ -96,28 +112,28 @@ public final class RequestPermit implements AutoCloseable {
      * reading more.
      */
     public long chargeStreamInput(int bytes) {
-        account.charge(
+        charge(
                 RequestCost.NANOS_PER_SOCKET_WRITE + bytes * RequestCost.NANOS_PER_NETWORK_BYTE);
         return account.cpuDelayNanos(System.nanoTime() + Long.MAX_VALUE / 2);
     }
 
     /**
-     * Waits for CPU budget and for a seat, one of the user's slots for concurrent execution. Then
+     * Waits for CPU budget and for a {@linkplain Contention seat}. Then
      * runs the work and charges its CPU time. Administrators skip both waits. Rethrows the work's
      * exceptions.
      */
     public <T> T execute(Supplier<T> work) throws InterruptedException {
-        if (account.isAdministrator) {
+        if (account.kind == UserFlowAccount.Kind.ADMINISTRATOR) {
             return work.get();
         }
         long deadlineNanos = System.nanoTime() + maxWaitNanos;
-        acquire(account.seats, deadlineNanos);
-        try {
-            account.awaitCapacity(false, deadlineNanos);
-            return join(executor.submit(() -> RequestCost.chargeCpuTime(account, work)));
-        } finally {
-            account.seats.release();
-        }
+        account.takeSeat(deadlineNanos);
+try {
+ account.awaitCapacity(false, deadlineNanos);
+ return join(executor.submit(() -> RequestCost.chargeCpuTime(this, work)));
+} finally {
+ account.releaseSeat();
+}
     }
 
     /**
@@ -130,10 +146,10 @@ public final class RequestPermit implements AutoCloseable {
     public <T> Optional<T> encode(Supplier<Optional<T>> encoder, ToIntFunction<T> size)
             throws InterruptedException {
         long deadlineNanos = System.nanoTime() + maxWaitNanos * STREAM_WAIT_FACTOR;
-        if (account.isAdministrator) {
+        if (account.kind == UserFlowAccount.Kind.ADMINISTRATOR) {
             return awaitCapacityAndEncode(encoder, size, deadlineNanos);
         }
-        acquire(account.encoderSlot, deadlineNanos);
+        account.acquire(account.encoderSlot, deadlineNanos);
         try {
             return awaitCapacityAndEncode(encoder, size, deadlineNanos);
         } finally {
@@ -149,7 +165,7 @@ public final class RequestPermit implements AutoCloseable {
      */
     public void reserveOutput(int bytes) {
         account.outputBytes.add((long) bytes + WRITE_OVERHEAD_BYTES);
-        account.charge(
+        charge(
                 RequestCost.NANOS_PER_SOCKET_WRITE + bytes * RequestCost.NANOS_PER_NETWORK_BYTE);
     }
 
@@ -175,16 +191,12 @@ public final class RequestPermit implements AutoCloseable {
         account.awaitCapacity(true, deadlineNanos);
         long startNanos = System.nanoTime();
         Optional<T> chunk = encoder.get();
-        account.charge(System.nanoTime() - startNanos);
+        charge(System.nanoTime() - startNanos);
         chunk.ifPresent(encoded -> reserveOutput(size.applyAsInt(encoded)));
         return chunk;
     }
 
-    private void acquire(Semaphore semaphore, long deadlineNanos) throws InterruptedException {
-        if (!semaphore.tryAcquire(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-            throw account.throttled("has too much work queued");
-        }
-    }
+    
 
     private static <T> T join(Future<T> result) throws InterruptedException {
         try {

@@ -10,8 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The flow control state of one user on this node: open requests, watches, buffers and CPU budget.
- * CPU time is charged to two token buckets: one limits the average rate, and a smaller one that
+ * The flow control state of one user on this node: open requests, watches, buffers and CPU budget. While it competes with others, CPU time is charged to two token buckets: one limits the average rate, and a smaller one that
  * refills faster paces bursts. Thread-safe.
  */
 final class UserFlowAccount {
@@ -19,13 +18,15 @@ final class UserFlowAccount {
     private static final long LOG_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
     /**
-     * The polling interval of waiting threads. Capacity that other users release does not notify
+     * The polling interval of waiting threads. Neither capacity that other users release nor the end of contention notifies
      * this account.
      */
     private static final long RECHECK_NANOS = Duration.ofMillis(250).toNanos();
 
-    private static final int SEATS = 4;
-    private static final long MAX_REQUESTS = 2048;
+    
+    private static final String TOO_MUCH_WORK = "has too much work queued";
+
+private static final long MAX_REQUESTS = 2048;
     private static final long MAX_POD_STREAMS = 64;
     private static final long MAX_BODY_BYTES = 16 << 20;
     private static final long MAX_OUTPUT_BYTES = 16 << 20;
@@ -52,7 +53,10 @@ final class UserFlowAccount {
         }
     }
 
-    final boolean isAdministrator;
+    /** Anonymous clients are always charged, and never count as competitors. Administrators are never charged. */
+enum Kind { ANONYMOUS, AUTHENTICATED, ADMINISTRATOR }
+
+final Kind kind;
 
     /**
      * Open requests, excluding watches. Requests beyond half of the limit are rejected, but stay
@@ -73,8 +77,8 @@ final class UserFlowAccount {
      */
     final UserShare outputBytes;
 
-    /** Limits the number of requests that execute concurrently. */
-    final Semaphore seats = new Semaphore(SEATS, true);
+    /** Bounds the requests that have or await a seat, so that a user's backlog does not crowd the node's queue. */
+private final Semaphore seatRequests;
 
     /** Streams encode one at a time, so that one user occupies one carrier thread at most. */
     final Semaphore encoderSlot = new Semaphore(1, true);
@@ -83,15 +87,17 @@ final class UserFlowAccount {
     final ReentrantLock largeObjectLock = new ReentrantLock(true);
 
     private final String name;
+private final Contention contention;
 
     // guarded by this
     private final CpuBudget cpuBudget;
     private final CpuBudget peakCpu;
     private long nextLogAtNanos = System.nanoTime();
 
-    UserFlowAccount(String name, boolean isAdministrator, UserLimits limits, Totals totals) {
-        this.name = name;
-        this.isAdministrator = isAdministrator;
+    UserFlowAccount(String name, Kind kind, UserLimits limits, Totals totals, Contention contention) {
+this.name = name; this.kind = kind; this.contention = contention;
+seatRequests = new Semaphore(contention.maxSeats(), true);
+boolean isAdministrator = kind == Kind.ADMINISTRATOR;
         long factor = isAdministrator ? ADMINISTRATOR_FACTOR : 1;
         requests = new UserShare(MAX_REQUESTS * factor, totals.requests());
         watches =
@@ -105,8 +111,49 @@ final class UserFlowAccount {
         peakCpu = new CpuBudget(limits.peak(), System.nanoTime());
     }
 
-    void charge(long cpuNanos) {
-        if (!isAdministrator) {
+    void recordRequest() {
+ if (kind != Kind.ANONYMOUS) {
+  contention.recordRequest(name);
+ }
+}
+
+private boolean isRationed() {
+ return kind == Kind.ANONYMOUS || (kind == Kind.AUTHENTICATED && contention.affects(name));
+}
+
+/**
+ * Waits for a seat, which {@link #releaseSeat} returns.
+ *
+ * @throws ThrottledException if the deadline passes first
+ */
+void takeSeat(long deadlineNanos) throws InterruptedException {
+ acquire(seatRequests, deadlineNanos);
+ boolean seated = false;
+ try {
+  seated = contention.takeSeat(name, deadlineNanos);
+ } finally {
+  if (!seated) {
+   seatRequests.release();
+  }
+ }
+ if (!seated) {
+  throw throttled(TOO_MUCH_WORK);
+ }
+}
+
+void releaseSeat() {
+ contention.releaseSeat(name);
+ seatRequests.release();
+}
+
+/** Takes a permit of one of this account's semaphores, or throws {@link ThrottledException} at the deadline. */
+void acquire(Semaphore semaphore, long deadlineNanos) throws InterruptedException {
+ if (!semaphore.tryAcquire(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+  throw throttled(TOO_MUCH_WORK);
+ }
+}
+
+void charge(long cpuNanos) { if (cpuNanos > 0 && isRationed()) {
             synchronized (this) {
                 long now = System.nanoTime();
                 cpuBudget.charge(cpuNanos, now);
@@ -120,7 +167,7 @@ final class UserFlowAccount {
      *
      * @throws ThrottledException if that is after the deadline
      */
-    synchronized long cpuDelayNanos(long deadlineNanos) {
+    synchronized long cpuDelayNanos(long deadlineNanos) { if (!isRationed()) { return 0; }
         long now = System.nanoTime();
         long delayNanos = cpuBudget.delayNanos(now);
         if (delayNanos > 0 && delayNanos > deadlineNanos - now) {
@@ -148,7 +195,7 @@ final class UserFlowAccount {
                     throw throttled("has too many unread responses");
                 }
             }
-            TimeUnit.NANOSECONDS.timedWait(this, delayNanos);
+            TimeUnit.NANOSECONDS.timedWait(this, Math.min(delayNanos, RECHECK_NANOS));
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.portolan.api.flow;
 
+import java.util.concurrent.ForkJoinPool;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -52,7 +54,7 @@ class FlowControlTest {
     @Test
     void pacesAUserWhoSpendsSavedCpuTime() {
         var limits = new UserLimits(Duration.ofMillis(1), Duration.ofSeconds(10), 1, Duration.ZERO);
-        var account = new UserFlowAccount("mallory", false, limits, new UserFlowAccount.Totals());
+        var account = competingAccount(limits);
         long deadline = System.nanoTime() + 30 * SECOND_NANOS;
 
         account.charge(SECOND_NANOS / 4);
@@ -77,7 +79,7 @@ class FlowControlTest {
         open(MALLORY)
                 .execute(() -> {
                     var threads = ManagementFactory.getThreadMXBean();
-                    long end = threads.getCurrentThreadCpuTime() + 20_000_000;
+                    long end = threads.getCurrentThreadCpuTime() + RequestCost.ORDINARY_REQUEST_NANOS + 20_000_000;
                     while (threads.getCurrentThreadCpuTime() < end) {
                         Thread.onSpinWait();
                     }
@@ -153,31 +155,70 @@ class FlowControlTest {
 
     @Test
     void serializesLargeObjectUpdatesOfOneUser() throws Exception {
-        var account =
-                new UserFlowAccount(
-                        "mallory", false, UserLimits.DEFAULT, new UserFlowAccount.Totals());
+        var account = competingAccount(UserLimits.DEFAULT);
+Supplier<RequestPermit> permits = () -> new RequestPermit(account, Duration.ZERO, ForkJoinPool.commonPool());
         Supplier<Boolean> updateLargeObject =
                 () -> {
                     RequestCost.lockIfLargeObject(() -> MIB);
                     return true;
                 };
         CompletableFuture<Boolean> second =
-                RequestCost.chargeCpuTime(
-                        account,
+                RequestCost.chargeCpuTime(permits.get(),
                         () -> {
                             assertThat(updateLargeObject.get()).isTrue();
                             var waiting =
                                     CompletableFuture.supplyAsync(() ->
-                                            RequestCost.chargeCpuTime(account, updateLargeObject));
+                                            RequestCost.chargeCpuTime(permits.get(), updateLargeObject));
                             await().until(account.largeObjectLock::hasQueuedThreads);
                             return waiting;
                         });
         assertThat(second.get(20, TimeUnit.SECONDS)).isTrue();
     }
 
-    private static FlowControl withBurst(Duration burst) {
-        return new FlowControl(new UserLimits(Duration.ofNanos(1000), burst, 2, Duration.ZERO));
-    }
+    @Test
+void aUserWhoIsAloneIsNotChargedEvenBesideAnonymousProbes() throws InterruptedException {
+ flow = new FlowControl(limits(Duration.ofMillis(5)));
+ open(UserIdentity.ANONYMOUS).admit();
+ write(MALLORY, 30 * MIB);
+ write(MALLORY, 30 * MIB);
+
+ write(ALICE, 1);
+
+ write(MALLORY, 30 * MIB);
+ assertThatThrownBy(() -> write(MALLORY, 1)).hasMessageContaining("share of CPU time");
+}
+
+@Test
+void ordinaryWritesCostNoBudgetWhileUsersCompete() throws InterruptedException {
+ flow = withBurst(Duration.ofSeconds(1));
+ for (int i = 0; i < 2_000; i++) {
+  write(MALLORY, 4_096);
+ }
+}
+
+@Test
+void anonymousClientsPayForEveryRequest() {
+ flow = new FlowControl(limits(Duration.ofNanos(RequestCost.NANOS_PER_REQUEST / 2)));
+ open(UserIdentity.ANONYMOUS).admit();
+ assertThatThrownBy(open(UserIdentity.ANONYMOUS)::admit).hasMessageContaining("share of CPU time");
+}
+
+private static UserFlowAccount competingAccount(UserLimits limits) {
+ var contention = new Contention(2, () -> 0);
+ contention.recordRequest("alice");
+ return new UserFlowAccount("mallory", UserFlowAccount.Kind.AUTHENTICATED, limits, new UserFlowAccount.Totals(), contention);
+}
+
+/** Returns a flow control on which alice has just made a request. */
+private static FlowControl withBurst(Duration burst) {
+ var flow = new FlowControl(limits(burst));
+ flow.open(ALICE, "192.0.2.1").orElseThrow().close();
+ return flow;
+}
+
+private static UserLimits limits(Duration burst) {
+ return new UserLimits(Duration.ofNanos(1000), burst, 2, Duration.ZERO);
+}
 
     private RequestPermit open(UserIdentity user) {
         return flow.open(user, "192.0.2.1").orElseThrow();

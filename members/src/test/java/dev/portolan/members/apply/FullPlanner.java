@@ -78,7 +78,8 @@ final class FullPlanner {
                                     Document live = input.context().liveObjects().get(key);
                                     if (live != null
                                             && JobRunOnceRule.isObsolete(key, live, context)) {
-                                        deletes.add(key);
+                                        if (placedHere) { usedNamespaces.add(key.namespace()); usedTypes.add(key.type()); }
+deletes.add(key);
                                         waiting.put(
                                                 key,
                                                 "replaces an earlier "

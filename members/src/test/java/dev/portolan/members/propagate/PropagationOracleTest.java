@@ -47,7 +47,7 @@ class PropagationOracleTest {
 
     @Test
     void keyedControllersAgreeWithFullPasses() {
-        for (long seed : Seeds.of(24, Duration.ofSeconds(60))) {
+        for (long seed : Seeds.of(80, Duration.ofSeconds(60))) {
             try (var store = new InMemoryStore()) {
                 play(store, seed);
             } catch (AssertionError | RuntimeException e) {
