@@ -35,8 +35,12 @@
     <module>discovery</module>
     <module>dns/server</module>
     <module>dns/plugins</module>
-    <module>replication</module>
     <module>members</module>
+    <module>replication</module>
+    <module>propagation</module>
+    <module>autoscaling</module>
+    <module>compat</module>
+    <module>cli</module>
     <module>config</module>
     <module>console</module>
     <module>daemon</module>
@@ -264,8 +268,42 @@
       </dependency>
       <dependency>
         <groupId>dev.portolan</groupId>
+        <artifactId>portolan-members</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.portolan</groupId>
+        <artifactId>portolan-propagation</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.portolan</groupId>
+        <artifactId>portolan-autoscaling</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.portolan</groupId>
+        <artifactId>portolan-compat</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.portolan</groupId>
+        <artifactId>portolan-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.portolan</groupId>
         <artifactId>portolan-api</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.portolan</groupId>
+        <artifactId>portolan-api</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
       </dependency>
       <dependency>
         <groupId>dev.portolan</groupId>

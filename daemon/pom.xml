@@ -12,7 +12,7 @@
 
   <artifactId>portolan-daemon</artifactId>
   <name>Portolan :: daemon</name>
-  <description>The composition root and the command line.</description>
+  <description>The composition root: the main class, and the commands that start servers.</description>
 
   <properties>
     <maven.build.timestamp.format>yyyy-MM-dd'T'HH:mm:ss.SSSX</maven.build.timestamp.format>
@@ -86,6 +86,22 @@
     <dependency>
       <groupId>dev.portolan</groupId>
       <artifactId>portolan-members</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.portolan</groupId>
+      <artifactId>portolan-propagation</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.portolan</groupId>
+      <artifactId>portolan-autoscaling</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.portolan</groupId>
+      <artifactId>portolan-compat</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.portolan</groupId>
+      <artifactId>portolan-cli</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.portolan</groupId>
@@ -183,11 +199,6 @@
     <dependency>
       <groupId>com.fasterxml.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-yaml</artifactId>
-    </dependency>
-    <dependency>
-      <!-- portolan migrate needs aliases, merge keys and the line of every field. -->
-      <groupId>org.yaml</groupId>
-      <artifactId>snakeyaml</artifactId>
     </dependency>
     <dependency>
       <groupId>org.commonmark</groupId>

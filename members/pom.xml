@@ -12,7 +12,7 @@
 
   <artifactId>portolan-members</artifactId>
   <name>Portolan :: members</name>
-  <description>Member clusters: join, inventory, apply, observe, push and pull.</description>
+  <description>The connection to each member cluster, its health, and the agent.</description>
 
   <dependencies>
     <dependency>
@@ -76,4 +76,21 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>fixtures</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -81,7 +81,7 @@ spec:
       # It stays ready if the quorum is lost later, because DNS and reads need none.
       startupProbe: {httpGet: {scheme: HTTPS, port: api, path: /readyz}, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 600}
       readinessProbe: {httpGet: {port: 8181, path: /ready}, periodSeconds: 3, timeoutSeconds: 5}
-      livenessProbe: {httpGet: {port: 8080, path: /health}, periodSeconds: 10, timeoutSeconds: 10, failureThreshold: 6}
+      livenessProbe: {httpGet: {scheme: HTTPS, port: api, path: /livez}, periodSeconds: 10, timeoutSeconds: 10, failureThreshold: 6}
       lifecycle: {preStop: {sleep: {seconds: {{ .Values.lameduckSeconds }}}}}
   volumes:
     {{- if eq .Values.engine "etcd" }}

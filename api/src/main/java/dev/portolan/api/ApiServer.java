@@ -105,6 +105,7 @@ public final class ApiServer implements AutoCloseable {
                         store,
                         options.admissions(),
                         dynamicAdmission,
+                        options.translations(),
                         options.collectsGarbage(),
                         clock,
                         random);
@@ -120,7 +121,8 @@ public final class ApiServer implements AutoCloseable {
                         new TokenHandler(
                                 store, options.endpoint().security().authenticator(), clock),
                         options.routes(),
-                        options.interceptor());
+                        options.interceptor(),
+                        options.controllerFailure());
         AuditLog audit = options.endpoint().security().audit();
         ApiHttpHandler httpHandler =
                 new ApiHttpHandler(

@@ -1,14 +1,17 @@
 package dev.portolan.api;
 
-import dev.portolan.api.admission.AdmissionCheck;
-import dev.portolan.api.kube.protocol.NonResourceRoute;
 import dev.portolan.api.kube.verb.ResourceInterceptor;
+import dev.portolan.api.kube.verb.TranslationAdmission;
 import dev.portolan.api.listener.ServingEndpoint;
+import dev.portolan.api.protocol.NonResourceRoute;
 import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
+import dev.portolan.api.validation.AdmissionCheck;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The configuration of an {@link ApiServer}. Create one with {@link #of} and adjust it with the
@@ -22,6 +25,8 @@ import java.util.List;
  * @param admissions the admission checks that run on every written object, in order
  * @param routes additional paths that are not part of the Kubernetes API
  * @param interceptor sees each resource request before the store does
+ * @param translations admits the kinds whose objects stand for native objects
+ * @param controllerFailure returns the reason why {@code /livez} fails, if any
  */
 public record ApiServerOptions(
         String name,
@@ -30,7 +35,9 @@ public record ApiServerOptions(
         boolean collectsGarbage,
         List<AdmissionCheck> admissions,
         List<NonResourceRoute> routes,
-        ResourceInterceptor interceptor) {
+        ResourceInterceptor interceptor,
+        TranslationAdmission.Factory translations,
+        Supplier<Optional<String>> controllerFailure) {
     private static final String KUBERNETES_VERSION = "v1.34.3";
 
     public ApiServerOptions {
@@ -53,7 +60,9 @@ public record ApiServerOptions(
                 false,
                 List.of(),
                 List.of(),
-                ResourceInterceptor.NONE);
+                ResourceInterceptor.NONE,
+                TranslationAdmission.NONE,
+                Optional::empty);
     }
 
     public ApiServerOptions withTokens(BearerTokens tokens) {
@@ -68,17 +77,35 @@ public record ApiServerOptions(
                 collectsGarbage,
                 admissions,
                 routes,
-                interceptor);
+                interceptor,
+                translations,
+                controllerFailure);
     }
 
     public ApiServerOptions withGarbageCollection() {
         return new ApiServerOptions(
-                name, endpoint, kubernetesVersion, true, admissions, routes, interceptor);
+                name,
+                endpoint,
+                kubernetesVersion,
+                true,
+                admissions,
+                routes,
+                interceptor,
+                translations,
+                controllerFailure);
     }
 
     public ApiServerOptions withAdmissions(List<AdmissionCheck> checks) {
         return new ApiServerOptions(
-                name, endpoint, kubernetesVersion, collectsGarbage, checks, routes, interceptor);
+                name,
+                endpoint,
+                kubernetesVersion,
+                collectsGarbage,
+                checks,
+                routes,
+                interceptor,
+                translations,
+                controllerFailure);
     }
 
     public ApiServerOptions withInterceptor(ResourceInterceptor newInterceptor) {
@@ -89,7 +116,35 @@ public record ApiServerOptions(
                 collectsGarbage,
                 admissions,
                 routes,
-                newInterceptor);
+                newInterceptor,
+                translations,
+                controllerFailure);
+    }
+
+    public ApiServerOptions withTranslations(TranslationAdmission.Factory newTranslations) {
+        return new ApiServerOptions(
+                name,
+                endpoint,
+                kubernetesVersion,
+                collectsGarbage,
+                admissions,
+                routes,
+                interceptor,
+                newTranslations,
+                controllerFailure);
+    }
+
+    public ApiServerOptions withLivenessCheck(Supplier<Optional<String>> failure) {
+        return new ApiServerOptions(
+                name,
+                endpoint,
+                kubernetesVersion,
+                collectsGarbage,
+                admissions,
+                routes,
+                interceptor,
+                translations,
+                failure);
     }
 
     /** Returns a copy that also routes paths starting with {@code prefix} to the handler. */
@@ -107,6 +162,8 @@ public record ApiServerOptions(
                 collectsGarbage,
                 admissions,
                 newRoutes,
-                interceptor);
+                interceptor,
+                translations,
+                controllerFailure);
     }
 }

@@ -8,6 +8,7 @@ import dev.portolan.api.kube.KubernetesApi;
 import dev.portolan.api.kube.discovery.ApiDiscoveryHandler;
 import dev.portolan.api.kube.review.TokenHandler;
 import dev.portolan.api.kube.verb.ResourceInterceptor;
+import dev.portolan.api.kube.verb.TranslationAdmission;
 import dev.portolan.api.kube.verb.VerbDispatcher;
 import dev.portolan.api.kube.watch.WatchHandler;
 import dev.portolan.api.schema.KindCatalog;
@@ -19,6 +20,7 @@ import dev.portolan.model.resource.ResourceStore;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 
 /** Builds the federation's request handling without a network, for tests and the fuzzer. */
@@ -29,7 +31,11 @@ public final class InProcessApi {
      * Creates the namespace {@code default} in the store, and returns a deterministic API whose
      * clock stands at {@code now}.
      */
-    public static KubernetesApi over(ResourceStore store, Instant now, boolean collectsGarbage) {
+    public static KubernetesApi over(
+            ResourceStore store,
+            Instant now,
+            boolean collectsGarbage,
+            TranslationAdmission.Factory translations) {
         InstantSource clock = InstantSource.fixed(now);
         KindCatalog kinds = new KindCatalog(KindRegistry.federation(), store);
         new SystemObjectInitializer(store, clock, new Random(7))
@@ -39,6 +45,7 @@ public final class InProcessApi {
                         store,
                         BuiltInAdmissionChecks.inOrder(kinds),
                         new DynamicAdmission(store, kinds, AdmissionObserver.NONE),
+                        translations,
                         collectsGarbage,
                         clock,
                         new Random(8));
@@ -55,6 +62,7 @@ public final class InProcessApi {
                 new WatchHandler(store, clock),
                 new TokenHandler(store, new RequestAuthenticator(BearerTokens.NONE), clock),
                 List.of(),
-                ResourceInterceptor.NONE);
+                ResourceInterceptor.NONE,
+                Optional::empty);
     }
 }

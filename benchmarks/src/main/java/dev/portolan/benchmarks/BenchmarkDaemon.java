@@ -1,7 +1,7 @@
 package dev.portolan.benchmarks;
 
-import dev.portolan.daemon.client.ControlClient;
-import dev.portolan.daemon.client.UserKubeconfig;
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.client.UserKubeconfig;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package dev.portolan.benchmarks;
 
 import dev.portolan.api.security.CertificateAuthority;
+import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.control.engines.LocalPorts;
-import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.model.resource.Json;
 
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package dev.portolan.benchmarks;
 
 import dev.portolan.api.security.Kubeconfig;
+import dev.portolan.cli.client.ClientException;
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.control.engines.LocalEtcdCluster;
 import dev.portolan.control.engines.LocalPorts;
-import dev.portolan.daemon.client.ClientException;
-import dev.portolan.daemon.client.ControlClient;
-import dev.portolan.daemon.client.UserKubeconfig;
 
 import java.io.IOException;
 import java.nio.file.Files;

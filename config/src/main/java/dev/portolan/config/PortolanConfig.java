@@ -192,7 +192,8 @@ public record PortolanConfig(
     /**
      * The share of this node that each user outside {@code system:masters} gets.
      *
-     * @param cpuPercent the limit on the CPU time of a user's costly requests while other users are active, as a percentage of all cores
+     * @param cpuPercent the limit on the CPU time of a user's costly requests while other users are
+     *     active, as a percentage of all cores
      * @param cpuBurst the CPU time that a user can save up
      * @param watches the maximum number of concurrent watches of a user
      */

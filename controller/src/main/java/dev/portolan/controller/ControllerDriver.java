@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 
@@ -34,6 +35,7 @@ import java.util.function.IntSupplier;
  */
 final class ControllerDriver<K> {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerDriver.class);
+    private static final Duration MAX_OBSERVE_TIME = Duration.ofMinutes(2);
     private static final Duration RESTART_DELAY = Duration.ofMillis(250);
 
     private final Controller<K> controller;
@@ -48,6 +50,9 @@ final class ControllerDriver<K> {
     private final Map<K, Thread> workers = new HashMap<>();
 
     private volatile boolean stopped;
+
+    /** The start of the running call of {@link Reconciler#observe}. */
+    private volatile OptionalLong observingSinceNanos = OptionalLong.empty();
 
     ControllerDriver(Controller<K> controller, ControllerRuntime.Ports ports) {
         this.controller = controller;
@@ -72,15 +77,28 @@ final class ControllerDriver<K> {
         gauge("overdue", "Reconciliations that still run after their time limit.", queue::overdue);
         ports.leadership().onChange(this::wake);
         dispatcher.start();
+        ports.liveness().add(this);
     }
 
     /** Interrupts all threads, and returns them so that the caller can wait for their end. */
     synchronized List<Thread> stop() {
         stopped = true;
+        ports.liveness().remove(this);
         List<Thread> threads = new ArrayList<>(workers.values());
         threads.add(dispatcher);
         threads.forEach(Thread::interrupt);
         return threads;
+    }
+
+    Optional<String> livenessFailure() {
+        if (!dispatcher.isAlive()) {
+            return Optional.of("the controller " + controller.name() + " has ended; see the log");
+        }
+        return Optional.of("the controller " + controller.name() + " hangs in a change")
+                .filter(_ ->
+                        observingSinceNanos.stream()
+                                .anyMatch(
+                                        since -> nowNanos() - since > MAX_OBSERVE_TIME.toNanos()));
     }
 
     private void gauge(String name, String description, IntSupplier value) {
@@ -171,11 +189,18 @@ final class ControllerDriver<K> {
         private ResourceStore.Subscription listAndWatch() {
             Revision revision = ports.store().revision();
             for (StoredObject object : reconciler.listAt(revision)) {
-                reconciler.observe(
-                        new WatchEvent(WatchEvent.Type.ADDED, revision, object, Optional.empty()),
-                        this::enqueue);
+                observe(new WatchEvent(WatchEvent.Type.ADDED, revision, object, Optional.empty()));
             }
             return reconciler.watch(revision, this);
+        }
+
+        private void observe(WatchEvent event) {
+            observingSinceNanos = OptionalLong.of(nowNanos());
+            try {
+                reconciler.observe(event, this::enqueue);
+            } finally {
+                observingSinceNanos = OptionalLong.empty();
+            }
         }
 
         private void dispatch() throws InterruptedException {
@@ -234,7 +259,7 @@ final class ControllerDriver<K> {
 
         @Override
         public void onEvents(List<WatchEvent> events) {
-            events.forEach(event -> reconciler.observe(event, this::enqueue));
+            events.forEach(this::observe);
         }
 
         @Override

@@ -28,10 +28,14 @@ public final class ControllerRuntime implements AutoCloseable {
      * @param events receives the failures of objects
      */
     public record Ports(
-            ResourceStore store, Leadership leadership, EventSink events, MeterRegistry metrics) {
-        /** Creates ports whose metrics nothing reads. */
+            ResourceStore store,
+            Leadership leadership,
+            EventSink events,
+            MeterRegistry metrics,
+            ControllerLiveness liveness) {
+        /** Creates ports whose metrics and liveness nothing reads. */
         public Ports(ResourceStore store, Leadership leadership, EventSink events) {
-            this(store, leadership, events, new SimpleMeterRegistry());
+            this(store, leadership, events, new SimpleMeterRegistry(), new ControllerLiveness());
         }
     }
 

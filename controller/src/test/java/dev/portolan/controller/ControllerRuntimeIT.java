@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.control.store.log.LeadershipNotifier;
+import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.ResourceKey;
 
@@ -107,7 +108,8 @@ class ControllerRuntimeIT {
 
     private ControllerRuntime start(Controller<?> controller) {
         return ControllerRuntime.start(
-                new ControllerRuntime.Ports(store, leadership, (_, _, _, _) -> {}, metrics),
+                new ControllerRuntime.Ports(
+                        store, leadership, (_, _, _, _) -> {}, metrics, new ControllerLiveness()),
                 List.of(controller));
     }
 
@@ -127,5 +129,26 @@ class ControllerRuntimeIT {
 
     private double gauge(String name) {
         return metrics.get("portolan.controller." + name).gauge().value();
+    }
+
+    @Test
+    void aControllerThatAnErrorHasEndedFailsTheLivenessCheck() {
+        var ports =
+                new ControllerRuntime.Ports(
+                        store, Leadership.always(new Term(1)), (_, _, _, _) -> {});
+        Controller<ResourceKey> broken =
+                Controller.of(
+                        "broken",
+                        Controller.Concurrency.PER_KEY,
+                        _ -> {
+                            throw new LinkageError("a class is missing");
+                        });
+
+        try (var _ = ControllerRuntime.start(ports, List.of(broken))) {
+            await().untilAsserted(() ->
+                    assertThat(ports.liveness().failure())
+                            .contains("the controller broken has ended; see the log"));
+        }
+        assertThat(ports.liveness().failure()).isEmpty();
     }
 }

@@ -1,9 +1,9 @@
 package dev.portolan.daemon;
 
-import dev.portolan.daemon.client.ConditionPoller;
-import dev.portolan.daemon.client.ControlClient;
-import dev.portolan.daemon.client.KubectlApply;
-import dev.portolan.daemon.client.UserKubeconfig;
+import dev.portolan.cli.client.ConditionPoller;
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.client.KubectlApply;
+import dev.portolan.cli.client.UserKubeconfig;
 
 import java.time.Duration;
 import java.util.Map;

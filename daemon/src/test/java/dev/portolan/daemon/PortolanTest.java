@@ -2,8 +2,8 @@ package dev.portolan.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.daemon.command.DrCommand;
-import dev.portolan.daemon.command.StatusCommand;
+import dev.portolan.cli.command.DrCommand;
+import dev.portolan.cli.command.StatusCommand;
 
 import org.junit.jupiter.api.Test;
 

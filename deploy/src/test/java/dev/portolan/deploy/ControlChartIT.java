@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.portolan.cli.client.KubectlApply;
 import dev.portolan.config.ConfigReader;
 import dev.portolan.config.ConfigResult;
 import dev.portolan.config.ConfigSources;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.daemon.Portolan;
-import dev.portolan.daemon.client.KubectlApply;
 import dev.portolan.model.fixture.HelmChart;
 import dev.portolan.model.resource.Document;
 

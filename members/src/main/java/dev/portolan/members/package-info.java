@@ -1,7 +1,6 @@
 /**
- * Management of member clusters: connections, fenced propagation of manifests, observation and
- * status reporting. This package holds the types that the subpackages share; the entry point is
- * {@code runtime.MembersRuntime}.
+ * The connection to each member cluster, its health, and the agent that runs in it. This package
+ * holds the types that the subpackages share.
  */
 @NullMarked
 package dev.portolan.members;

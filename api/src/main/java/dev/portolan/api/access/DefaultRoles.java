@@ -2,8 +2,8 @@ package dev.portolan.api.access;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.kubefed.KubeFedNames;
 import dev.portolan.api.schema.KindRegistry;
+import dev.portolan.api.schema.KubeFedNames;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.schema.ViewKinds;
 import dev.portolan.api.security.UserIdentity;

@@ -1,6 +1,6 @@
 package dev.portolan.api.access;
 
-import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.resource.Namespace;
@@ -22,7 +22,7 @@ public final class Impersonation {
     /**
      * Checks that the caller may impersonate an identity.
      *
-     * @throws dev.portolan.api.kube.protocol.ApiException 403 if a permission is missing
+     * @throws dev.portolan.api.protocol.ApiException 403 if a permission is missing
      */
     public static void authorize(
             RbacAuthorizer rbacAuthorizer, UserIdentity caller, UserIdentity impersonated) {
@@ -35,8 +35,8 @@ public final class Impersonation {
     /**
      * Returns the identity that HTTP headers or gRPC metadata request, without authorizing it.
      *
-     * @throws dev.portolan.api.kube.protocol.ApiException 400 if impersonation headers are present
-     *     but name no user
+     * @throws dev.portolan.api.protocol.ApiException 400 if impersonation headers are present but
+     *     name no user
      */
     public static Optional<UserIdentity> fromHeaders(MultiMap headers) {
         String user = headers.get("impersonate-user");

@@ -3,11 +3,11 @@ package dev.portolan.api.access;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.admission.AdmissionCheck;
-import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.security.UserIdentity;
+import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.access.PolicyAuthor;

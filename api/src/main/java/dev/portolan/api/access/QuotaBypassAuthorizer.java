@@ -1,6 +1,6 @@
 package dev.portolan.api.access;
 
-import dev.portolan.api.admission.AdmissionCheck;
+import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.policy.PlacementQuota;
 import dev.portolan.model.policy.PropagationAnnotations;

@@ -1,8 +1,8 @@
 package dev.portolan.api.access;
 
-import dev.portolan.api.kube.protocol.ApiErrors;
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.FailureStatus;
+import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.FailureStatus;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.access.PlacePermission;

@@ -1,7 +1,7 @@
 package dev.portolan.api.access;
 
-import dev.portolan.api.admission.AdmissionCheck;
 import dev.portolan.api.security.UserIdentity;
+import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.autoscale.ScaleTarget;

@@ -2,6 +2,7 @@ package dev.portolan.api.admission;
 
 import dev.portolan.api.schema.KindLookup;
 import dev.portolan.api.schema.ServedKind;
+import dev.portolan.api.validation.AdmissionCheck;
 
 import java.util.List;
 

@@ -1,5 +1,6 @@
 package dev.portolan.api.admission;
 
+import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.policy.ClusterAffinity;
 import dev.portolan.model.policy.LatencyRule;

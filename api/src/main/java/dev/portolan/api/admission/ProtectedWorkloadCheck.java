@@ -1,6 +1,7 @@
 package dev.portolan.api.admission;
 
-import dev.portolan.api.kube.protocol.StatusCause;
+import dev.portolan.api.protocol.StatusCause;
+import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.autoscale.ScaleTarget;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;

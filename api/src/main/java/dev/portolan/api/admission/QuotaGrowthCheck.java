@@ -3,8 +3,9 @@ package dev.portolan.api.admission;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 
-import dev.portolan.api.kube.protocol.StatusCause;
+import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.schema.ServedKind;
+import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.QuotaGrowth;

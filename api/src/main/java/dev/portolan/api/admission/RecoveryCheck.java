@@ -2,7 +2,8 @@ package dev.portolan.api.admission;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.api.kube.protocol.StatusCause;
+import dev.portolan.api.protocol.StatusCause;
+import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.ResourceType;

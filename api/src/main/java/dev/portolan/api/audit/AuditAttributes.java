@@ -1,10 +1,10 @@
 package dev.portolan.api.audit;
 
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.RequestPath;
-import dev.portolan.api.kube.protocol.RequestUrl;
-import dev.portolan.api.kube.query.FieldSelector;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.RequestPath;
+import dev.portolan.api.protocol.RequestUrl;
+import dev.portolan.api.query.FieldSelector;
 import dev.portolan.model.resource.ResourceType;
 
 import java.util.List;

@@ -8,11 +8,11 @@ import com.fasterxml.jackson.databind.util.RawValue;
 
 import dev.portolan.api.audit.AuditPolicy.Level;
 import dev.portolan.api.audit.AuditPolicy.Stage;
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.ApiResponse;
-import dev.portolan.api.kube.protocol.RequestPath;
-import dev.portolan.api.kube.verb.RequestBodyParser;
+import dev.portolan.api.body.RequestBodyParser;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.protocol.RequestPath;
 import dev.portolan.api.security.AuthenticationResult;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.resource.Json;

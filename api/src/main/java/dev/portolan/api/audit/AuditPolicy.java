@@ -6,7 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 
-import dev.portolan.api.kube.protocol.RequestPath;
+import dev.portolan.api.protocol.RequestPath;
 import dev.portolan.api.security.UserIdentity;
 
 import org.jspecify.annotations.Nullable;

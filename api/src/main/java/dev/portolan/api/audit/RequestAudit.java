@@ -1,7 +1,7 @@
 package dev.portolan.api.audit;
 
-import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.ApiResponse;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.ApiResponse;
 
 /** The audit record of one request in progress. Thread-safe; only the first completion counts. */
 public interface RequestAudit {

@@ -1,7 +1,7 @@
 package dev.portolan.api.console;
 
-import dev.portolan.api.kube.protocol.ApiErrors;
-import dev.portolan.api.kube.protocol.ApiResponse;
+import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiResponse;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,8 +35,7 @@ public final class ConsoleFiles {
     /**
      * Returns the response to a request for a file.
      *
-     * @throws dev.portolan.api.kube.protocol.ApiException 404 unless it is a GET for one of the
-     *     files
+     * @throws dev.portolan.api.protocol.ApiException 404 unless it is a GET for one of the files
      */
     public static ApiResponse.Buffered serve(String method, String path) {
         String type = TYPES_BY_PATH.get(path);

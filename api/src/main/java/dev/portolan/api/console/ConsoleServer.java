@@ -1,11 +1,11 @@
 package dev.portolan.api.console;
 
 import dev.portolan.api.kube.http.ApiHttpHandler;
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.FailureStatus;
 import dev.portolan.api.listener.HttpsListener;
 import dev.portolan.api.listener.ServingEndpoint;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.FailureStatus;
 
 import io.vertx.core.Vertx;
 

@@ -6,7 +6,6 @@ import dev.portolan.api.SystemObjectInitializer;
 import dev.portolan.api.access.RbacAuthorizer;
 import dev.portolan.api.history.RolloutHistoryStore;
 import dev.portolan.api.kube.http.ApiHttpHandler;
-import dev.portolan.api.kubefed.sync.KubeFedReconciler;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.controller.Controller;
 import dev.portolan.model.access.RuleResolver;
@@ -16,7 +15,6 @@ import dev.portolan.model.resource.ResourceStore;
 
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -44,19 +42,6 @@ public final class ApiControllers {
                         _ ->
                                 new GarbageCollector(
                                         new RolloutHistoryStore(store), api, kinds, events)),
-                Controller.of(
-                        "kubefed",
-                        PER_NAMESPACE,
-                        _ ->
-                                new KubeFedController(
-                                        new KubeFedReconciler(
-                                                store,
-                                                kinds,
-                                                (_, _, request) ->
-                                                        api.handle(request, Optional.empty()),
-                                                events,
-                                                clock),
-                                        clock)),
                 Controller.of(
                         "service-accounts",
                         PER_NAMESPACE,

@@ -4,11 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.kube.http.ApiHttpHandler;
-import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.ApiResponse;
-import dev.portolan.api.kube.protocol.ResponseJson;
-import dev.portolan.api.kubefed.KubeFedNames;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.protocol.ResponseJson;
 import dev.portolan.api.schema.KindRegistry;
+import dev.portolan.api.schema.KubeFedNames;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.schema.VersionConversion;
 import dev.portolan.api.security.UserIdentity;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.Schema;
 import dev.portolan.api.schema.SchemaValidator;
@@ -44,7 +44,7 @@ public final class CrdDefaults {
     /**
      * Completes the spec.
      *
-     * @throws dev.portolan.api.kube.protocol.ApiException 400 for a keyword of the wrong type
+     * @throws dev.portolan.api.protocol.ApiException 400 for a keyword of the wrong type
      */
     public static void addTo(ObjectNode definition) {
         if (!(definition.get("spec") instanceof ObjectNode spec)) {

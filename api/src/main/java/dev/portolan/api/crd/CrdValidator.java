@@ -3,11 +3,11 @@ package dev.portolan.api.crd;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
-import dev.portolan.api.admission.AdmissionCheck;
 import dev.portolan.api.schema.StoredCrd;
 import dev.portolan.api.schema.structural.FieldErrors;
 import dev.portolan.api.schema.structural.StringFormats;
 import dev.portolan.api.schema.structural.ValuePath;
+import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.resource.Document;
 
 import java.util.HashSet;

@@ -9,9 +9,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * Per-user flow control. Requests queue for the seats of {@link Contention}. While users compete, what a request costs beyond an ordinary one is taken from its user's CPU budget. A user who exceeds a limit is first delayed and then rejected. Members of {@code
- * system:masters} have no CPU limit and larger buffers. One instance serves all ports of a node.
- * Thread-safe.
+ * Per-user flow control. Requests queue for the seats of {@link Contention}. While users compete,
+ * what a request costs beyond an ordinary one is taken from its user's CPU budget. A user who
+ * exceeds a limit is first delayed and then rejected. Members of {@code system:masters} have no CPU
+ * limit and larger buffers. One instance serves all ports of a node. Thread-safe.
  */
 public final class FlowControl {
     private static final int MIN_SWEEP_THRESHOLD = 1024;
@@ -20,7 +21,8 @@ public final class FlowControl {
     private final UserFlowAccount.Totals totals = new UserFlowAccount.Totals();
     private final UserFlowAccount.Totals anonymousTotals = new UserFlowAccount.Totals();
     private final UserFlowAccount administrators;
-private final Contention contention = new Contention(Runtime.getRuntime().availableProcessors(), System::nanoTime);
+    private final Contention contention =
+            new Contention(Runtime.getRuntime().availableProcessors(), System::nanoTime);
 
     /**
      * Platform threads, because the kernel preempts them and measures their CPU time. Two busy
@@ -38,7 +40,11 @@ private final Contention contention = new Contention(Runtime.getRuntime().availa
         this.limits = limits;
         administrators =
                 new UserFlowAccount(
-                        UserIdentity.ADMINISTRATORS, UserFlowAccount.Kind.ADMINISTRATOR, limits, new UserFlowAccount.Totals(), contention);
+                        UserIdentity.ADMINISTRATORS,
+                        UserFlowAccount.Kind.ADMINISTRATOR,
+                        limits,
+                        new UserFlowAccount.Totals(),
+                        contention);
     }
 
     /**
@@ -51,7 +57,8 @@ private final Contention contention = new Contention(Runtime.getRuntime().availa
      *     error response costs too much
      */
     public synchronized Optional<RequestPermit> open(UserIdentity caller, String address) {
-        UserFlowAccount account = accountFor(caller, address); account.recordRequest();
+        UserFlowAccount account = accountFor(caller, address);
+        account.recordRequest();
         return account.requests.tryAdd(1)
                 ? Optional.of(new RequestPermit(account, limits.maxWait(), executor))
                 : Optional.empty();
@@ -70,6 +77,12 @@ private final Contention contention = new Contention(Runtime.getRuntime().availa
                 anonymous ? caller.user() + " at " + address : caller.limitedAs(),
                 name ->
                         new UserFlowAccount(
-                                name, anonymous ? UserFlowAccount.Kind.ANONYMOUS : UserFlowAccount.Kind.AUTHENTICATED, limits, anonymous ? anonymousTotals : totals, contention));
+                                name,
+                                anonymous
+                                        ? UserFlowAccount.Kind.ANONYMOUS
+                                        : UserFlowAccount.Kind.AUTHENTICATED,
+                                limits,
+                                anonymous ? anonymousTotals : totals,
+                                contention));
     }
 }

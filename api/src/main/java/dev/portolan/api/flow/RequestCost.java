@@ -12,9 +12,9 @@ import java.util.function.Supplier;
  */
 public final class RequestCost {
     /** Only seats limit a request up to this cost, which covers a write of about 15 KB. */
-static final long ORDINARY_REQUEST_NANOS = 25_000_000;
+    static final long ORDINARY_REQUEST_NANOS = 25_000_000;
 
-/** Covers parsing, authentication and context switches. */
+    /** Covers parsing, authentication and context switches. */
     static final long NANOS_PER_REQUEST = 500_000;
 
     /** Starting and ending a watch: two threads, a subscription, and a stream on the event loop. */

@@ -1,14 +1,11 @@
 package dev.portolan.api.flow;
 
-import java.util.concurrent.locks.ReentrantLock;
-
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
@@ -33,7 +30,7 @@ public final class RequestPermit implements AutoCloseable {
 
     // guarded by this
     private long allowanceNanos;
-private long bodyBytes;
+    private long bodyBytes;
     private boolean isWatch;
     private boolean isPodStream;
     private boolean closed;
@@ -42,19 +39,22 @@ private long bodyBytes;
         this.account = account;
         this.maxWaitNanos = maxWait.toNanos();
         this.executor = executor;
-allowanceNanos = account.kind == UserFlowAccount.Kind.ANONYMOUS ? 0 : RequestCost.ORDINARY_REQUEST_NANOS;
-}
+        allowanceNanos =
+                account.kind == UserFlowAccount.Kind.ANONYMOUS
+                        ? 0
+                        : RequestCost.ORDINARY_REQUEST_NANOS;
+    }
 
-/** Charges the user for what this request costs beyond an ordinary one. */
-synchronized void charge(long cpuNanos) {
- long freeNanos = Math.min(allowanceNanos, cpuNanos);
- allowanceNanos -= freeNanos;
- account.charge(cpuNanos - freeNanos);
-}
+    /** Charges the user for what this request costs beyond an ordinary one. */
+    synchronized void charge(long cpuNanos) {
+        long freeNanos = Math.min(allowanceNanos, cpuNanos);
+        allowanceNanos -= freeNanos;
+        account.charge(cpuNanos - freeNanos);
+    }
 
-ReentrantLock largeObjectLock() {
- return account.largeObjectLock;
-}
+    ReentrantLock largeObjectLock() {
+        return account.largeObjectLock;
+    }
 
     /**
      * Charges the fixed request cost, or rejects the request before its body is buffered if it
@@ -87,7 +87,7 @@ ReentrantLock largeObjectLock() {
             return;
         }
         allowanceNanos = 0; // A watch needs no seat, so only its price limits it.
-charge(RequestCost.NANOS_PER_WATCH);
+        charge(RequestCost.NANOS_PER_WATCH);
         if (!account.watches.tryAdd(1)) {
             throw account.throttled("has too many open watches");
         }
@@ -112,15 +112,13 @@ charge(RequestCost.NANOS_PER_WATCH);
      * reading more.
      */
     public long chargeStreamInput(int bytes) {
-        charge(
-                RequestCost.NANOS_PER_SOCKET_WRITE + bytes * RequestCost.NANOS_PER_NETWORK_BYTE);
+        charge(RequestCost.NANOS_PER_SOCKET_WRITE + bytes * RequestCost.NANOS_PER_NETWORK_BYTE);
         return account.cpuDelayNanos(System.nanoTime() + Long.MAX_VALUE / 2);
     }
 
     /**
-     * Waits for CPU budget and for a {@linkplain Contention seat}. Then
-     * runs the work and charges its CPU time. Administrators skip both waits. Rethrows the work's
-     * exceptions.
+     * Waits for CPU budget and for a {@linkplain Contention seat}. Then runs the work and charges
+     * its CPU time. Administrators skip both waits. Rethrows the work's exceptions.
      */
     public <T> T execute(Supplier<T> work) throws InterruptedException {
         if (account.kind == UserFlowAccount.Kind.ADMINISTRATOR) {
@@ -128,12 +126,12 @@ charge(RequestCost.NANOS_PER_WATCH);
         }
         long deadlineNanos = System.nanoTime() + maxWaitNanos;
         account.takeSeat(deadlineNanos);
-try {
- account.awaitCapacity(false, deadlineNanos);
- return join(executor.submit(() -> RequestCost.chargeCpuTime(this, work)));
-} finally {
- account.releaseSeat();
-}
+        try {
+            account.awaitCapacity(false, deadlineNanos);
+            return join(executor.submit(() -> RequestCost.chargeCpuTime(this, work)));
+        } finally {
+            account.releaseSeat();
+        }
     }
 
     /**
@@ -165,8 +163,7 @@ try {
      */
     public void reserveOutput(int bytes) {
         account.outputBytes.add((long) bytes + WRITE_OVERHEAD_BYTES);
-        charge(
-                RequestCost.NANOS_PER_SOCKET_WRITE + bytes * RequestCost.NANOS_PER_NETWORK_BYTE);
+        charge(RequestCost.NANOS_PER_SOCKET_WRITE + bytes * RequestCost.NANOS_PER_NETWORK_BYTE);
     }
 
     /** Releases output that was written or dropped. */
@@ -195,8 +192,6 @@ try {
         chunk.ifPresent(encoded -> reserveOutput(size.applyAsInt(encoded)));
         return chunk;
     }
-
-    
 
     private static <T> T join(Future<T> result) throws InterruptedException {
         try {

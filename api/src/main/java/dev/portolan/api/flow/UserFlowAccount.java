@@ -10,23 +10,23 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The flow control state of one user on this node: open requests, watches, buffers and CPU budget. While it competes with others, CPU time is charged to two token buckets: one limits the average rate, and a smaller one that
- * refills faster paces bursts. Thread-safe.
+ * The flow control state of one user on this node: open requests, watches, buffers and CPU budget.
+ * While it competes with others, CPU time is charged to two token buckets: one limits the average
+ * rate, and a smaller one that refills faster paces bursts. Thread-safe.
  */
 final class UserFlowAccount {
     private static final Logger LOG = LoggerFactory.getLogger(UserFlowAccount.class);
     private static final long LOG_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
     /**
-     * The polling interval of waiting threads. Neither capacity that other users release nor the end of contention notifies
-     * this account.
+     * The polling interval of waiting threads. Neither capacity that other users release nor the
+     * end of contention notifies this account.
      */
     private static final long RECHECK_NANOS = Duration.ofMillis(250).toNanos();
 
-    
     private static final String TOO_MUCH_WORK = "has too much work queued";
 
-private static final long MAX_REQUESTS = 2048;
+    private static final long MAX_REQUESTS = 2048;
     private static final long MAX_POD_STREAMS = 64;
     private static final long MAX_BODY_BYTES = 16 << 20;
     private static final long MAX_OUTPUT_BYTES = 16 << 20;
@@ -53,10 +53,17 @@ private static final long MAX_REQUESTS = 2048;
         }
     }
 
-    /** Anonymous clients are always charged, and never count as competitors. Administrators are never charged. */
-enum Kind { ANONYMOUS, AUTHENTICATED, ADMINISTRATOR }
+    /**
+     * Anonymous clients are always charged, and never count as competitors. Administrators are
+     * never charged.
+     */
+    enum Kind {
+        ANONYMOUS,
+        AUTHENTICATED,
+        ADMINISTRATOR
+    }
 
-final Kind kind;
+    final Kind kind;
 
     /**
      * Open requests, excluding watches. Requests beyond half of the limit are rejected, but stay
@@ -77,8 +84,11 @@ final Kind kind;
      */
     final UserShare outputBytes;
 
-    /** Bounds the requests that have or await a seat, so that a user's backlog does not crowd the node's queue. */
-private final Semaphore seatRequests;
+    /**
+     * Bounds the requests that have or await a seat, so that a user's backlog does not crowd the
+     * node's queue.
+     */
+    private final Semaphore seatRequests;
 
     /** Streams encode one at a time, so that one user occupies one carrier thread at most. */
     final Semaphore encoderSlot = new Semaphore(1, true);
@@ -87,17 +97,20 @@ private final Semaphore seatRequests;
     final ReentrantLock largeObjectLock = new ReentrantLock(true);
 
     private final String name;
-private final Contention contention;
+    private final Contention contention;
 
     // guarded by this
     private final CpuBudget cpuBudget;
     private final CpuBudget peakCpu;
     private long nextLogAtNanos = System.nanoTime();
 
-    UserFlowAccount(String name, Kind kind, UserLimits limits, Totals totals, Contention contention) {
-this.name = name; this.kind = kind; this.contention = contention;
-seatRequests = new Semaphore(contention.maxSeats(), true);
-boolean isAdministrator = kind == Kind.ADMINISTRATOR;
+    UserFlowAccount(
+            String name, Kind kind, UserLimits limits, Totals totals, Contention contention) {
+        this.name = name;
+        this.kind = kind;
+        this.contention = contention;
+        seatRequests = new Semaphore(contention.maxSeats(), true);
+        boolean isAdministrator = kind == Kind.ADMINISTRATOR;
         long factor = isAdministrator ? ADMINISTRATOR_FACTOR : 1;
         requests = new UserShare(MAX_REQUESTS * factor, totals.requests());
         watches =
@@ -112,48 +125,52 @@ boolean isAdministrator = kind == Kind.ADMINISTRATOR;
     }
 
     void recordRequest() {
- if (kind != Kind.ANONYMOUS) {
-  contention.recordRequest(name);
- }
-}
+        if (kind != Kind.ANONYMOUS) {
+            contention.recordRequest(name);
+        }
+    }
 
-private boolean isRationed() {
- return kind == Kind.ANONYMOUS || (kind == Kind.AUTHENTICATED && contention.affects(name));
-}
+    private boolean isRationed() {
+        return kind == Kind.ANONYMOUS || (kind == Kind.AUTHENTICATED && contention.affects(name));
+    }
 
-/**
- * Waits for a seat, which {@link #releaseSeat} returns.
- *
- * @throws ThrottledException if the deadline passes first
- */
-void takeSeat(long deadlineNanos) throws InterruptedException {
- acquire(seatRequests, deadlineNanos);
- boolean seated = false;
- try {
-  seated = contention.takeSeat(name, deadlineNanos);
- } finally {
-  if (!seated) {
-   seatRequests.release();
-  }
- }
- if (!seated) {
-  throw throttled(TOO_MUCH_WORK);
- }
-}
+    /**
+     * Waits for a seat, which {@link #releaseSeat} returns.
+     *
+     * @throws ThrottledException if the deadline passes first
+     */
+    void takeSeat(long deadlineNanos) throws InterruptedException {
+        acquire(seatRequests, deadlineNanos);
+        boolean seated = false;
+        try {
+            seated = contention.takeSeat(name, deadlineNanos);
+        } finally {
+            if (!seated) {
+                seatRequests.release();
+            }
+        }
+        if (!seated) {
+            throw throttled(TOO_MUCH_WORK);
+        }
+    }
 
-void releaseSeat() {
- contention.releaseSeat(name);
- seatRequests.release();
-}
+    void releaseSeat() {
+        contention.releaseSeat(name);
+        seatRequests.release();
+    }
 
-/** Takes a permit of one of this account's semaphores, or throws {@link ThrottledException} at the deadline. */
-void acquire(Semaphore semaphore, long deadlineNanos) throws InterruptedException {
- if (!semaphore.tryAcquire(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-  throw throttled(TOO_MUCH_WORK);
- }
-}
+    /**
+     * Takes a permit of one of this account's semaphores, or throws {@link ThrottledException} at
+     * the deadline.
+     */
+    void acquire(Semaphore semaphore, long deadlineNanos) throws InterruptedException {
+        if (!semaphore.tryAcquire(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+            throw throttled(TOO_MUCH_WORK);
+        }
+    }
 
-void charge(long cpuNanos) { if (cpuNanos > 0 && isRationed()) {
+    void charge(long cpuNanos) {
+        if (cpuNanos > 0 && isRationed()) {
             synchronized (this) {
                 long now = System.nanoTime();
                 cpuBudget.charge(cpuNanos, now);
@@ -167,7 +184,10 @@ void charge(long cpuNanos) { if (cpuNanos > 0 && isRationed()) {
      *
      * @throws ThrottledException if that is after the deadline
      */
-    synchronized long cpuDelayNanos(long deadlineNanos) { if (!isRationed()) { return 0; }
+    synchronized long cpuDelayNanos(long deadlineNanos) {
+        if (!isRationed()) {
+            return 0;
+        }
         long now = System.nanoTime();
         long delayNanos = cpuBudget.delayNanos(now);
         if (delayNanos > 0 && delayNanos > deadlineNanos - now) {

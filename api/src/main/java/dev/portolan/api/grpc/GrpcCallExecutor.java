@@ -8,8 +8,8 @@ import dev.portolan.api.access.RbacAuthorizer;
 import dev.portolan.api.flow.FlowControl;
 import dev.portolan.api.flow.RequestPermit;
 import dev.portolan.api.flow.ThrottledException;
-import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.listener.RequestTracer;
+import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.resource.StoreException;
 

@@ -4,7 +4,7 @@ import com.google.protobuf.Any;
 import com.google.rpc.Status;
 
 import dev.portolan.api.flow.ThrottledException;
-import dev.portolan.api.kube.protocol.FailureStatus;
+import dev.portolan.api.protocol.FailureStatus;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.StoreException;
 

@@ -3,10 +3,10 @@ package dev.portolan.api.grpc;
 import dev.portolan.api.audit.AuditLog;
 import dev.portolan.api.audit.AuditedRequest;
 import dev.portolan.api.audit.RequestAudit;
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.ApiResponse;
-import dev.portolan.api.kube.protocol.AuditAnnotations;
 import dev.portolan.api.kube.verb.ResourceRequest;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.protocol.AuditAnnotations;
 import dev.portolan.api.security.AuthenticationResult;
 
 import io.vertx.core.MultiMap;

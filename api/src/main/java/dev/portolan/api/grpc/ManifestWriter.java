@@ -3,12 +3,12 @@ package dev.portolan.api.grpc;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.access.RbacAuthorizer;
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.ApiResponse;
-import dev.portolan.api.kube.verb.RequestBodyParser;
+import dev.portolan.api.body.RequestBodyParser;
 import dev.portolan.api.kube.verb.ResourceRequest;
 import dev.portolan.api.kube.verb.VerbDispatcher;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.schema.KindLookup;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.security.UserIdentity;

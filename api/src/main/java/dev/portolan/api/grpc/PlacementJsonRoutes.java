@@ -8,11 +8,11 @@ import com.google.protobuf.util.JsonFormat;
 
 import dev.portolan.api.grpc.v1.Supposition;
 import dev.portolan.api.grpc.v1.WhatIfRequest;
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.ApiResponse;
-import dev.portolan.api.kube.protocol.FailureStatus;
-import dev.portolan.api.kube.protocol.NonResourceRoute;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.protocol.FailureStatus;
+import dev.portolan.api.protocol.NonResourceRoute;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.workload.WorkloadRef;
 

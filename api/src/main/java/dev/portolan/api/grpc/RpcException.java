@@ -1,6 +1,6 @@
 package dev.portolan.api.grpc;
 
-import dev.portolan.api.kube.protocol.ApiException;
+import dev.portolan.api.protocol.ApiException;
 
 /**
  * Thrown to reject a gRPC call. The message is sent to the client, and the reason determines the

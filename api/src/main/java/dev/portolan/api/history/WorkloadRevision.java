@@ -6,7 +6,7 @@ import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 
 import dev.portolan.api.defaults.KindDefaults;
-import dev.portolan.api.kube.protocol.ResponseJson;
+import dev.portolan.api.protocol.ResponseJson;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.resource.Document;

@@ -1,8 +1,8 @@
 package dev.portolan.api.kube;
 
-import dev.portolan.api.kube.protocol.ApiErrors;
-import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.ApiResponse;
+import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
@@ -13,28 +13,32 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The health endpoints {@code /livez}, {@code /healthz} and {@code /readyz}, with Kubernetes'
  * parameters {@code verbose} and {@code exclude}, and a path for each check. A node is live if it
- * answers, and ready if a linearizable read succeeds.
+ * answers and its controllers run, and ready if a linearizable read succeeds.
  */
 final class HealthChecks {
     private static final String PING = "ping";
+    private static final String CONTROLLERS = "controllers";
     private static final String QUORUM = "quorum";
     private static final Map<String, List<String>> CHECKS =
             Map.of(
                     "/livez",
-                    List.of(PING),
+                    List.of(PING, CONTROLLERS),
                     "/healthz",
-                    List.of(PING),
+                    List.of(PING, CONTROLLERS),
                     "/readyz",
                     List.of(PING, QUORUM));
     private static final ResourceKey PROBE_KEY = ResourceKey.of(ResourceType.NAMESPACES, "default");
 
     private final ResourceStore store;
+    private final Supplier<Optional<String>> controllerFailure;
 
-    HealthChecks(ResourceStore store) {
+    HealthChecks(ResourceStore store, Supplier<Optional<String>> controllerFailure) {
+        this.controllerFailure = controllerFailure;
         this.store = store;
     }
 
@@ -60,9 +64,7 @@ final class HealthChecks {
         boolean passed = true;
         for (String check : checks) {
             Optional<String> failure =
-                    check.equals(QUORUM) && !excluded.contains(check)
-                            ? quorumFailure()
-                            : Optional.empty();
+                    excluded.contains(check) ? Optional.empty() : failureOf(check);
             passed &= failure.isEmpty();
             report.append(
                             failure.map(reason -> "[-]" + check + " failed: " + reason)
@@ -78,6 +80,14 @@ final class HealthChecks {
         return ApiResponse.text(
                 passed ? 200 : 503,
                 passed && !request.query().containsKey("verbose") ? "ok" : report.toString());
+    }
+
+    private Optional<String> failureOf(String check) {
+        return switch (check) {
+            case QUORUM -> quorumFailure();
+            case CONTROLLERS -> controllerFailure.get();
+            default -> Optional.empty();
+        };
     }
 
     private Optional<String> quorumFailure() {

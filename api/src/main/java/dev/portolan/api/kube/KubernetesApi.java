@@ -3,19 +3,19 @@ package dev.portolan.api.kube;
 import dev.portolan.api.access.Impersonation;
 import dev.portolan.api.access.RbacAuthorizer;
 import dev.portolan.api.kube.discovery.ApiDiscoveryHandler;
-import dev.portolan.api.kube.protocol.ApiErrors;
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.ApiResponse;
-import dev.portolan.api.kube.protocol.NonResourceRoute;
-import dev.portolan.api.kube.protocol.RequestPath;
-import dev.portolan.api.kube.protocol.ResponseWarnings;
 import dev.portolan.api.kube.review.AccessReviewHandler;
 import dev.portolan.api.kube.review.TokenHandler;
 import dev.portolan.api.kube.verb.ResourceInterceptor;
 import dev.portolan.api.kube.verb.ResourceRequest;
 import dev.portolan.api.kube.verb.VerbDispatcher;
 import dev.portolan.api.kube.watch.WatchHandler;
+import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.protocol.NonResourceRoute;
+import dev.portolan.api.protocol.RequestPath;
+import dev.portolan.api.protocol.ResponseWarnings;
 import dev.portolan.api.schema.KindCatalog;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.security.UserIdentity;
@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * The router of the Kubernetes API: it applies impersonation and passes each request to the handler
@@ -64,6 +65,7 @@ public final class KubernetesApi {
      *
      * @param afterCrdWrite called after a client has changed a CustomResourceDefinition
      * @param routes additional paths outside the Kubernetes API
+     * @param controllerFailure returns the reason why the node is not live, if any
      */
     public KubernetesApi(
             KindCatalog kinds,
@@ -74,11 +76,12 @@ public final class KubernetesApi {
             WatchHandler watchHandler,
             TokenHandler tokenHandler,
             List<NonResourceRoute> routes,
-            ResourceInterceptor interceptor) {
+            ResourceInterceptor interceptor,
+            Supplier<Optional<String>> controllerFailure) {
         this.interceptor = interceptor;
         this.kinds = kinds;
         this.afterCrdWrite = afterCrdWrite;
-        this.health = new HealthChecks(store);
+        this.health = new HealthChecks(store, controllerFailure);
         this.tokenHandler = tokenHandler;
         this.discovery = discovery;
         this.dispatcher = dispatcher;

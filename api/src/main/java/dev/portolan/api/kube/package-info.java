@@ -2,8 +2,7 @@
  * The Kubernetes REST API over a resource store. {@link dev.portolan.api.kube.KubernetesApi} turns
  * requests into responses without touching the network.
  *
- * <p>In the subpackages, {@code http} is the transport, {@code protocol} has the request and
- * response types, {@code query} parses read options, and {@code table} renders objects. {@code
+ * <p>In the subpackages, {@code http} is the transport and {@code table} renders objects. {@code
  * verb}, {@code watch}, {@code review} and {@code discovery} serve the endpoints.
  */
 @NullMarked

@@ -1,7 +1,7 @@
 package dev.portolan.api.listener;
 
-import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.ApiResponse;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.ApiResponse;
 
 import io.vertx.core.MultiMap;
 

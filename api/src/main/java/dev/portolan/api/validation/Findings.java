@@ -1,6 +1,6 @@
 package dev.portolan.api.validation;
 
-import dev.portolan.api.kube.protocol.StatusCause;
+import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.schema.SchemaValidator;
 
 import java.util.LinkedHashSet;

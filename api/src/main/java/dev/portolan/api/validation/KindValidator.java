@@ -3,8 +3,7 @@ package dev.portolan.api.validation;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 
-import dev.portolan.api.admission.AdmissionCheck;
-import dev.portolan.api.kube.protocol.StatusCause;
+import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.resource.Document;
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.api.InstrumentedStore;
-import dev.portolan.api.kube.protocol.ApiException;
+import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.access.RuleResolver;

@@ -2,9 +2,10 @@ package dev.portolan.api.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.api.kube.protocol.StatusCause;
+import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
+import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.RequestPath;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.RequestPath;
 import dev.portolan.api.security.AuthenticationResult;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.resource.Document;

@@ -1,7 +1,5 @@
 package dev.portolan.api.flow;
 
-import java.util.concurrent.ForkJoinPool;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -15,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -79,7 +78,10 @@ class FlowControlTest {
         open(MALLORY)
                 .execute(() -> {
                     var threads = ManagementFactory.getThreadMXBean();
-                    long end = threads.getCurrentThreadCpuTime() + RequestCost.ORDINARY_REQUEST_NANOS + 20_000_000;
+                    long end =
+                            threads.getCurrentThreadCpuTime()
+                                    + RequestCost.ORDINARY_REQUEST_NANOS
+                                    + 20_000_000;
                     while (threads.getCurrentThreadCpuTime() < end) {
                         Thread.onSpinWait();
                     }
@@ -156,19 +158,22 @@ class FlowControlTest {
     @Test
     void serializesLargeObjectUpdatesOfOneUser() throws Exception {
         var account = competingAccount(UserLimits.DEFAULT);
-Supplier<RequestPermit> permits = () -> new RequestPermit(account, Duration.ZERO, ForkJoinPool.commonPool());
+        Supplier<RequestPermit> permits =
+                () -> new RequestPermit(account, Duration.ZERO, ForkJoinPool.commonPool());
         Supplier<Boolean> updateLargeObject =
                 () -> {
                     RequestCost.lockIfLargeObject(() -> MIB);
                     return true;
                 };
         CompletableFuture<Boolean> second =
-                RequestCost.chargeCpuTime(permits.get(),
+                RequestCost.chargeCpuTime(
+                        permits.get(),
                         () -> {
                             assertThat(updateLargeObject.get()).isTrue();
                             var waiting =
                                     CompletableFuture.supplyAsync(() ->
-                                            RequestCost.chargeCpuTime(permits.get(), updateLargeObject));
+                                            RequestCost.chargeCpuTime(
+                                                    permits.get(), updateLargeObject));
                             await().until(account.largeObjectLock::hasQueuedThreads);
                             return waiting;
                         });
@@ -176,49 +181,55 @@ Supplier<RequestPermit> permits = () -> new RequestPermit(account, Duration.ZERO
     }
 
     @Test
-void aUserWhoIsAloneIsNotChargedEvenBesideAnonymousProbes() throws InterruptedException {
- flow = new FlowControl(limits(Duration.ofMillis(5)));
- open(UserIdentity.ANONYMOUS).admit();
- write(MALLORY, 30 * MIB);
- write(MALLORY, 30 * MIB);
+    void aUserWhoIsAloneIsNotChargedEvenBesideAnonymousProbes() throws InterruptedException {
+        flow = new FlowControl(limits(Duration.ofMillis(5)));
+        open(UserIdentity.ANONYMOUS).admit();
+        write(MALLORY, 30 * MIB);
+        write(MALLORY, 30 * MIB);
 
- write(ALICE, 1);
+        write(ALICE, 1);
 
- write(MALLORY, 30 * MIB);
- assertThatThrownBy(() -> write(MALLORY, 1)).hasMessageContaining("share of CPU time");
-}
+        write(MALLORY, 30 * MIB);
+        assertThatThrownBy(() -> write(MALLORY, 1)).hasMessageContaining("share of CPU time");
+    }
 
-@Test
-void ordinaryWritesCostNoBudgetWhileUsersCompete() throws InterruptedException {
- flow = withBurst(Duration.ofSeconds(1));
- for (int i = 0; i < 2_000; i++) {
-  write(MALLORY, 4_096);
- }
-}
+    @Test
+    void ordinaryWritesCostNoBudgetWhileUsersCompete() throws InterruptedException {
+        flow = withBurst(Duration.ofSeconds(1));
+        for (int i = 0; i < 2_000; i++) {
+            write(MALLORY, 4_096);
+        }
+    }
 
-@Test
-void anonymousClientsPayForEveryRequest() {
- flow = new FlowControl(limits(Duration.ofNanos(RequestCost.NANOS_PER_REQUEST / 2)));
- open(UserIdentity.ANONYMOUS).admit();
- assertThatThrownBy(open(UserIdentity.ANONYMOUS)::admit).hasMessageContaining("share of CPU time");
-}
+    @Test
+    void anonymousClientsPayForEveryRequest() {
+        flow = new FlowControl(limits(Duration.ofNanos(RequestCost.NANOS_PER_REQUEST / 2)));
+        open(UserIdentity.ANONYMOUS).admit();
+        assertThatThrownBy(open(UserIdentity.ANONYMOUS)::admit)
+                .hasMessageContaining("share of CPU time");
+    }
 
-private static UserFlowAccount competingAccount(UserLimits limits) {
- var contention = new Contention(2, () -> 0);
- contention.recordRequest("alice");
- return new UserFlowAccount("mallory", UserFlowAccount.Kind.AUTHENTICATED, limits, new UserFlowAccount.Totals(), contention);
-}
+    private static UserFlowAccount competingAccount(UserLimits limits) {
+        var contention = new Contention(2, () -> 0);
+        contention.recordRequest("alice");
+        return new UserFlowAccount(
+                "mallory",
+                UserFlowAccount.Kind.AUTHENTICATED,
+                limits,
+                new UserFlowAccount.Totals(),
+                contention);
+    }
 
-/** Returns a flow control on which alice has just made a request. */
-private static FlowControl withBurst(Duration burst) {
- var flow = new FlowControl(limits(burst));
- flow.open(ALICE, "192.0.2.1").orElseThrow().close();
- return flow;
-}
+    /** Returns a flow control on which alice has just made a request. */
+    private static FlowControl withBurst(Duration burst) {
+        var flow = new FlowControl(limits(burst));
+        flow.open(ALICE, "192.0.2.1").orElseThrow().close();
+        return flow;
+    }
 
-private static UserLimits limits(Duration burst) {
- return new UserLimits(Duration.ofNanos(1000), burst, 2, Duration.ZERO);
-}
+    private static UserLimits limits(Duration burst) {
+        return new UserLimits(Duration.ofNanos(1000), burst, 2, Duration.ZERO);
+    }
 
     private RequestPermit open(UserIdentity user) {
         return flow.open(user, "192.0.2.1").orElseThrow();

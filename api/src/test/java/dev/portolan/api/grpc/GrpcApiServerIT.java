@@ -233,7 +233,8 @@ final class GrpcApiServerIT {
     }
 
     @Test
-    void throttlesCallerOverCpuBudget() throws Exception { flow.open(new UserIdentity("bob", List.of()), "192.0.2.1").orElseThrow().close();
+    void throttlesCallerOverCpuBudget() throws Exception {
+        flow.open(new UserIdentity("bob", List.of()), "192.0.2.1").orElseThrow().close();
         try (RequestPermit permit = openPermitForAlice()) {
             permit.execute(() -> {
                 RequestCost.chargeWrite(() -> 1L << 30);

@@ -7,8 +7,10 @@ import dev.portolan.api.InstrumentedStore;
 import dev.portolan.api.SystemObjectInitializer;
 import dev.portolan.api.controller.ApiControllers;
 import dev.portolan.api.controller.ScaleSubresourceClient;
-import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.ApiResponse;
+import dev.portolan.api.kube.http.ApiHttpHandler;
+import dev.portolan.api.kube.verb.TranslationAdmission;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.schema.KindCatalog;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.security.UserIdentity;
@@ -33,7 +35,7 @@ import java.util.Random;
  * A test client that calls {@link KubernetesApi} directly, over an in-memory store that contains
  * the namespace {@code default}. The caller is an administrator unless a test names another.
  */
-final class InProcessApiClient {
+public final class InProcessApiClient {
     static final Instant NOW = Instant.parse("2026-05-01T12:00:00Z");
 
     private final InstrumentedStore store = new InstrumentedStore();
@@ -44,11 +46,19 @@ final class InProcessApiClient {
     }
 
     InProcessApiClient(boolean collectsGarbage) {
-        api = InProcessApi.over(store, NOW, collectsGarbage);
+        this(collectsGarbage, TranslationAdmission.NONE);
+    }
+
+    public InProcessApiClient(boolean collectsGarbage, TranslationAdmission.Factory translations) {
+        api = InProcessApi.over(store, NOW, collectsGarbage, translations);
+    }
+
+    public ApiHttpHandler.Router router() {
+        return api::handle;
     }
 
     /** Starts the controllers of the leader. The caller closes them. */
-    ControllerRuntime startControllers(Leadership leadership, EventSink events) {
+    public ControllerRuntime startControllers(Leadership leadership, EventSink events) {
         return ControllerRuntime.start(
                 new ControllerRuntime.Ports(store, leadership, events),
                 ApiControllers.of(
@@ -60,30 +70,30 @@ final class InProcessApiClient {
                         new Random(10)));
     }
 
-    ScaleClient scales() {
+    public ScaleClient scales() {
         return new ScaleSubresourceClient(
                 store, (request, _) -> api.handle(request), KindRegistry::federation);
     }
 
-    InstrumentedStore store() {
+    public InstrumentedStore store() {
         return store;
     }
 
     /** A complete response, with accessors for assertions. */
-    record Response(ApiResponse.Buffered buffered) {
-        int code() {
+    public record Response(ApiResponse.Buffered buffered) {
+        public int code() {
             return buffered.code();
         }
 
-        Document json() {
+        public Document json() {
             return Document.parse(buffered.body());
         }
 
-        String text(String... path) {
+        public String text(String... path) {
             return json().text(path);
         }
 
-        List<String> warnings() {
+        public List<String> warnings() {
             return buffered.headers().stream()
                     .filter(header -> header.name().equals("Warning"))
                     .map(ApiResponse.Header::value)
@@ -91,7 +101,7 @@ final class InProcessApiClient {
         }
     }
 
-    Response get(String path) {
+    public Response get(String path) {
         return call("GET", path, "", "");
     }
 
@@ -111,7 +121,7 @@ final class InProcessApiClient {
         return call("DELETE", path, "application/json", json);
     }
 
-    InProcessApiClient withDefaultRoles() {
+    public InProcessApiClient withDefaultRoles() {
         new SystemObjectInitializer(store, InstantSource.fixed(NOW), new Random(9))
                 .ensureRoles(KindRegistry.federation());
         return this;
@@ -176,7 +186,7 @@ final class InProcessApiClient {
     }
 
     /** Sends JSON with single quotes as a user, and asserts the status code. */
-    Response expect(int code, String user, String method, String path, String json) {
+    public Response expect(int code, String user, String method, String path, String json) {
         Response response = callAs(user, method, path, json.replace('\'', '"'));
         assertThat(response.code())
                 .as("%s %s: %s", method, path, response.text("message"))

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.kube.protocol.RequestPath;
-import dev.portolan.api.kube.verb.RequestBodyParser;
+import dev.portolan.api.body.RequestBodyParser;
+import dev.portolan.api.protocol.RequestPath;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.resource.Document;

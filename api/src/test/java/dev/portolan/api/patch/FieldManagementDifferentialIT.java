@@ -11,7 +11,7 @@ import dev.portolan.api.ApiTarget;
 import dev.portolan.api.InstrumentedStore;
 import dev.portolan.api.ReferenceApiServer;
 import dev.portolan.api.TestApiServer;
-import dev.portolan.api.kube.verb.RequestBodyParser;
+import dev.portolan.api.body.RequestBodyParser;
 import dev.portolan.model.patch.JsonMergePatch;
 import dev.portolan.model.patch.PatchResult;
 import dev.portolan.model.workload.RolloutHistory;

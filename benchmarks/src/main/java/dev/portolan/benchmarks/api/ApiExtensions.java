@@ -1,7 +1,7 @@
 package dev.portolan.benchmarks.api;
 
 import dev.portolan.benchmarks.BenchmarkPoller;
-import dev.portolan.daemon.client.KubectlApply;
+import dev.portolan.cli.client.KubectlApply;
 import dev.portolan.model.resource.Document;
 
 import java.io.IOException;

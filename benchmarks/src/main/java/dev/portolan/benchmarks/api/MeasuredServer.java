@@ -1,6 +1,6 @@
 package dev.portolan.benchmarks.api;
 
-import dev.portolan.daemon.client.ControlClient;
+import dev.portolan.cli.client.ControlClient;
 
 /**
  * A Kubernetes API server under load: Portolan or kube-apiserver.

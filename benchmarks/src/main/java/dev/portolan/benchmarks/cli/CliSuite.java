@@ -6,7 +6,7 @@ import dev.portolan.benchmarks.DaemonLauncher;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.benchmarks.ScratchDirectory;
 import dev.portolan.benchmarks.ToolOutput;
-import dev.portolan.daemon.client.ConditionPoller;
+import dev.portolan.cli.client.ConditionPoller;
 
 import java.io.IOException;
 import java.nio.file.Path;

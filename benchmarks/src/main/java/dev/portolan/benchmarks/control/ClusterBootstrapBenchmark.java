@@ -4,9 +4,9 @@ import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.benchmarks.BenchmarkPoller;
 import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.DaemonLauncher;
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.control.engines.LocalPorts;
-import dev.portolan.daemon.client.ControlClient;
-import dev.portolan.daemon.client.UserKubeconfig;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,7 +3,7 @@ package dev.portolan.benchmarks.members;
 import dev.portolan.benchmarks.BenchmarkDaemon;
 import dev.portolan.benchmarks.BenchmarkPoller;
 import dev.portolan.benchmarks.KubeApiserverProcess;
-import dev.portolan.daemon.client.ControlClient;
+import dev.portolan.cli.client.ControlClient;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.net.Pem;
 

@@ -1,71 +1,113 @@
 package dev.portolan.benchmarks.members;
 
-import dev.portolan.daemon.client.UserKubeconfig;
+import com.google.common.math.Quantiles;
+
+import dev.portolan.api.security.Kubeconfig;
 import dev.portolan.benchmarks.BenchmarkDaemon;
-import dev.portolan.benchmarks.ResultRow;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.Optional;
-import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.benchmarks.DaemonLauncher;
+import dev.portolan.benchmarks.ResultRow;
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.client.UserKubeconfig;
+
+import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Optional;
 
-import com.google.common.math.Quantiles;
-import dev.portolan.api.security.Kubeconfig;
-
-/** Compares the rates at which a ServiceAccount with the role {@code edit} and an administrator create ConfigMaps. */
+/**
+ * Compares the rates at which a ServiceAccount with the role {@code edit} and an administrator
+ * create ConfigMaps.
+ */
 final class EditorRate {
-private static final int ROUNDS = 5;
-private static final String NAMESPACE = "/api/v1/namespaces/editors";
+    private static final int ROUNDS = 5;
+    private static final String NAMESPACE = "/api/v1/namespaces/editors";
 
-private final Duration window;
-private int created;
+    private final Duration window;
+    private int created;
 
-/** @param window the time for which each of them writes in a round */
-EditorRate(Duration window) {
- this.window = window;
-}
+    /**
+     * @param window the time for which each of them writes in a round
+     */
+    EditorRate(Duration window) {
+        this.window = window;
+    }
 
-/** The two take turns, with one request at a time. The first round is a warm-up. */
-ResultRow measure(BenchmarkDaemon daemon, DaemonLauncher launcher) throws IOException {
- double[] administrator = new double[ROUNDS];
- double[] editor = new double[ROUNDS];
- String kubeconfig = new Kubeconfig("bench", launcher.url(), Files.readString(launcher.directory().resolve("pki/ca.crt")), new Kubeconfig.Token(createEditor(daemon))).toYaml();
- try (var client = new ControlClient(UserKubeconfig.parse("the editor's kubeconfig", kubeconfig))) {
-  for (int round = -1; round < ROUNDS; round++) {
-   administrator[Math.max(0, round)] = createsPerSecond(daemon.api(), daemon);
-   editor[Math.max(0, round)] = createsPerSecond(client, daemon);
-  }
- }
- double editorRate = Quantiles.median().compute(editor);
- double administratorRate = Quantiles.median().compute(administrator);
- return new ResultRow("ConfigMaps that a user with the role edit creates", editorRate / administratorRate, "times an administrator's rate", new ResultRow.Goal.AtLeast(0.8),
-  Optional.of(String.format(Locale.ROOT, "%.0f and %.0f a second", editorRate, administratorRate)));
-}
+    /** The two take turns, with one request at a time. The first round is a warm-up. */
+    ResultRow measure(BenchmarkDaemon daemon, DaemonLauncher launcher) throws IOException {
+        double[] administrator = new double[ROUNDS];
+        double[] editor = new double[ROUNDS];
+        String kubeconfig =
+                new Kubeconfig(
+                                "bench",
+                                launcher.url(),
+                                Files.readString(launcher.directory().resolve("pki/ca.crt")),
+                                new Kubeconfig.Token(createEditor(daemon)))
+                        .toYaml();
+        try (var client =
+                new ControlClient(UserKubeconfig.parse("the editor's kubeconfig", kubeconfig))) {
+            for (int round = -1; round < ROUNDS; round++) {
+                administrator[Math.max(0, round)] = createsPerSecond(daemon.api(), daemon);
+                editor[Math.max(0, round)] = createsPerSecond(client, daemon);
+            }
+        }
+        double editorRate = Quantiles.median().compute(editor);
+        double administratorRate = Quantiles.median().compute(administrator);
+        return new ResultRow(
+                "ConfigMaps that a user with the role edit creates",
+                editorRate / administratorRate,
+                "times an administrator's rate",
+                new ResultRow.Goal.AtLeast(0.8),
+                Optional.of(
+                        String.format(
+                                Locale.ROOT,
+                                "%.0f and %.0f a second",
+                                editorRate,
+                                administratorRate)));
+    }
 
-/** Returns the token of a new ServiceAccount. */
-private static String createEditor(BenchmarkDaemon daemon) {
- daemon.create("/api/v1/namespaces", "{\"metadata\": {\"name\": \"editors\"}}");
- daemon.create(NAMESPACE + "/serviceaccounts", "{\"metadata\": {\"name\": \"editor\"}}");
- daemon.create("/apis/rbac.authorization.k8s.io/v1/namespaces/editors/rolebindings", """
-  {"metadata": {"name": "editor"}, "subjects": [{"kind": "ServiceAccount", "name": "editor", "namespace": "editors"}],
-   "roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": "edit"}}
-  """);
- return ControlClient.require(daemon.api().send("POST", NAMESPACE + "/serviceaccounts/editor/token", "application/json", "{\"spec\": {}}"), "request a token").body().text("status", "token");
-}
+    /** Returns the token of a new ServiceAccount. */
+    private static String createEditor(BenchmarkDaemon daemon) {
+        daemon.create("/api/v1/namespaces", "{\"metadata\": {\"name\": \"editors\"}}");
+        daemon.create(NAMESPACE + "/serviceaccounts", "{\"metadata\": {\"name\": \"editor\"}}");
+        daemon.create(
+                "/apis/rbac.authorization.k8s.io/v1/namespaces/editors/rolebindings",
+                """
+                {"metadata": {"name": "editor"}, "subjects": [{"kind": "ServiceAccount", "name": "editor", "namespace": "editors"}],
+                 "roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": "edit"}}
+                """);
+        return ControlClient.require(
+                        daemon.api()
+                                .send(
+                                        "POST",
+                                        NAMESPACE + "/serviceaccounts/editor/token",
+                                        "application/json",
+                                        "{\"spec\": {}}"),
+                        "request a token")
+                .body()
+                .text("status", "token");
+    }
 
-/** Deletes the objects afterwards, so that the namespace stays within its quota. */
-private double createsPerSecond(ControlClient client, BenchmarkDaemon daemon) {
- int before = created;
- long startNanos = System.nanoTime();
- while (System.nanoTime() - startNanos < window.toNanos()) {
-  ControlClient.require(client.send("POST", NAMESPACE + "/configmaps", "application/json", """
-   {"metadata": {"name": "settings-%d"}, "data": {"mode": "fast"}}
-   """.formatted(created++)), "create a ConfigMap");
- }
- double rate = (created - before) * 1e9 / (System.nanoTime() - startNanos);
- ControlClient.require(daemon.api().send("DELETE", NAMESPACE + "/configmaps", "", ""), "delete the ConfigMaps");
- return rate;
-}
+    /** Deletes the objects afterwards, so that the namespace stays within its quota. */
+    private double createsPerSecond(ControlClient client, BenchmarkDaemon daemon) {
+        int before = created;
+        long startNanos = System.nanoTime();
+        while (System.nanoTime() - startNanos < window.toNanos()) {
+            ControlClient.require(
+                    client.send(
+                            "POST",
+                            NAMESPACE + "/configmaps",
+                            "application/json",
+                            """
+                            {"metadata": {"name": "settings-%d"}, "data": {"mode": "fast"}}
+                            """
+                                    .formatted(created++)),
+                    "create a ConfigMap");
+        }
+        double rate = (created - before) * 1e9 / (System.nanoTime() - startNanos);
+        ControlClient.require(
+                daemon.api().send("DELETE", NAMESPACE + "/configmaps", "", ""),
+                "delete the ConfigMaps");
+        return rate;
+    }
 }

@@ -85,7 +85,9 @@ public final class GrowthSuite implements BenchmarkSuite {
                 members.add(member);
             }
             daemon.create("/apis/portolan.dev/v1alpha1/clusterplacementpolicies", POLICY);
-            new Federation(daemon, members, launcher.adminToken(), quick).measure(rows); rows.accept(new EditorRate(Duration.ofSeconds(quick ? 1 : 3)).measure(daemon, launcher));
+            new Federation(daemon, members, launcher.adminToken(), quick).measure(rows);
+            rows.accept(
+                    new EditorRate(Duration.ofSeconds(quick ? 1 : 3)).measure(daemon, launcher));
         }
     }
 

@@ -4,14 +4,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.InProcessApi;
+import dev.portolan.api.body.RequestBodyParser;
 import dev.portolan.api.kube.KubernetesApi;
-import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.ApiResponse;
-import dev.portolan.api.kube.protocol.FailureStatus;
-import dev.portolan.api.kube.protocol.ResponseJson;
-import dev.portolan.api.kube.verb.RequestBodyParser;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.protocol.FailureStatus;
+import dev.portolan.api.protocol.ResponseJson;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
+import dev.portolan.compat.kubefed.sync.KubeFedAdmission;
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -47,7 +48,9 @@ public final class ApiFuzzTarget {
     private record FuzzedKind(ServedKind kind, ObjectNode sample, List<StoredObject> baseline) {}
 
     private ApiFuzzTarget() {
-        api = InProcessApi.over(store, Instant.parse("2026-05-01T12:00:00Z"), true);
+        api =
+                InProcessApi.over(
+                        store, Instant.parse("2026-05-01T12:00:00Z"), true, KubeFedAdmission::new);
     }
 
     /** Stores the samples. Call once, before the first input. */

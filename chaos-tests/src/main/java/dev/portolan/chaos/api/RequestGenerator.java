@@ -5,9 +5,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 
-import dev.portolan.api.kube.protobuf.ProtobufBody;
-import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.ResponseJson;
+import dev.portolan.api.body.ProtobufBody;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.ResponseJson;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.security.UserIdentity;
 

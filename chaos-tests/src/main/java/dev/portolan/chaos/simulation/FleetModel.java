@@ -2,11 +2,6 @@ package dev.portolan.chaos.simulation;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.members.apply.DesiredObject;
-import dev.portolan.members.apply.DesiredObjectBuilder;
-import dev.portolan.members.apply.MemberReplicaCounts;
-import dev.portolan.members.apply.PlacedWorkload;
-import dev.portolan.members.apply.WorkloadMoveRule;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencySample;
 import dev.portolan.model.cluster.MemberCluster;
@@ -19,6 +14,11 @@ import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
+import dev.portolan.propagation.apply.DesiredObject;
+import dev.portolan.propagation.apply.DesiredObjectBuilder;
+import dev.portolan.propagation.apply.MemberReplicaCounts;
+import dev.portolan.propagation.apply.PlacedWorkload;
+import dev.portolan.propagation.apply.WorkloadMoveRule;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -1,12 +1,12 @@
 package dev.portolan.chaos.simulation;
 
-import dev.portolan.members.apply.MemberReplicaCounts;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.propagation.apply.MemberReplicaCounts;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -66,7 +66,21 @@ class ArchitectureTest {
                     Map.entry("scheduler", Set.of("model", "controller")),
                     Map.entry("discovery", Set.of("model")),
                     Map.entry("dns", Set.of("model", "controller", "discovery")),
-                    Map.entry("replication", Set.of("model", "controller")),
+                    Map.entry("replication", Set.of("model", "controller", "members")),
+                    Map.entry("propagation", Set.of("model", "controller", "members")),
+                    Map.entry("autoscaling", Set.of("model", "controller")),
+                    Map.entry("compat", Set.of("model", "controller", "api")),
+                    Map.entry(
+                            "cli",
+                            Set.of(
+                                    "model",
+                                    "api",
+                                    "scheduler",
+                                    "discovery",
+                                    "members",
+                                    "propagation",
+                                    "replication",
+                                    "compat")),
                     Map.entry("control", Set.of("model")),
                     Map.entry("members", Set.of("model", "controller")),
                     Map.entry("api", Set.of("model", "controller")),
@@ -83,6 +97,10 @@ class ArchitectureTest {
                                     "replication",
                                     "control",
                                     "members",
+                                    "propagation",
+                                    "autoscaling",
+                                    "compat",
+                                    "cli",
                                     "api",
                                     "config",
                                     "simulator")));
@@ -252,11 +270,12 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyTheDaemonReadsTheWallClock() {
+    void onlyTheDaemonAndItsCommandsReadTheWallClock() {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(
                         packagesOf("daemon"),
+                        packagesOf("cli"),
                         packagesOf("chaos"),
                         packagesOf("benchmarks"),
                         packagesOf("deploy"))
@@ -279,7 +298,7 @@ class ArchitectureTest {
         noFields()
                 .that()
                 .areDeclaredInClassesThat()
-                .resideInAPackage("dev.portolan.daemon.command")
+                .resideInAnyPackage("dev.portolan.daemon.command", "dev.portolan.cli.command")
                 .should()
                 .haveRawType(org.slf4j.Logger.class)
                 .check(CLASSES);
@@ -338,6 +357,11 @@ class ArchitectureTest {
     @Test
     void packagesHaveNoCycles() {
         slices().matching("dev.portolan.(**)").should().beFreeOfCycles().check(CLASSES);
+    }
+
+    @Test
+    void theFoldersOfTheApiHaveOneOrder() {
+        slices().matching("dev.portolan.api.(*)..").should().beFreeOfCycles().check(CLASSES);
     }
 
     @Test

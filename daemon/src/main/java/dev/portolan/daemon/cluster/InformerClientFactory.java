@@ -1,7 +1,7 @@
 package dev.portolan.daemon.cluster;
 
-import dev.portolan.daemon.client.ClientException;
-import dev.portolan.daemon.client.UserKubeconfig;
+import dev.portolan.cli.client.ClientException;
+import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.dns.kubernetes.ApiServerAccess;
 import dev.portolan.members.connect.KubernetesClientSettings;
 import dev.portolan.model.net.TlsIdentity;

@@ -1,6 +1,6 @@
 package dev.portolan.daemon.command;
 
-import dev.portolan.daemon.client.ClientException;
+import dev.portolan.cli.client.ClientException;
 import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.members.agent.AgentPauseGate;
 import dev.portolan.members.agent.AgentSelfCheck;

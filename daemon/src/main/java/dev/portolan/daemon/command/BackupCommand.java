@@ -2,6 +2,12 @@ package dev.portolan.daemon.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.portolan.cli.client.BackupClient;
+import dev.portolan.cli.client.ClientException;
+import dev.portolan.cli.client.InputFile;
+import dev.portolan.cli.client.UserKubeconfig;
+import dev.portolan.cli.command.ControlAccessOptions;
+import dev.portolan.cli.command.OutputOptions;
 import dev.portolan.config.ConfigSources;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.control.engines.OfflineBackup;
@@ -9,10 +15,6 @@ import dev.portolan.control.engines.etcd.EtcdBackups;
 import dev.portolan.control.store.backup.Backup;
 import dev.portolan.control.store.backup.BackupFile;
 import dev.portolan.control.store.backup.BackupMetadata;
-import dev.portolan.daemon.client.BackupClient;
-import dev.portolan.daemon.client.ClientException;
-import dev.portolan.daemon.client.InputFile;
-import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.node.ControlNodeLayout;
 import dev.portolan.daemon.node.ControlWiring;
 import dev.portolan.daemon.node.DataDirectory;

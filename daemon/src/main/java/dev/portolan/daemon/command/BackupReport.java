@@ -2,9 +2,9 @@ package dev.portolan.daemon.command;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.cli.report.ExplainReport;
 import dev.portolan.control.store.backup.Backup;
 import dev.portolan.control.store.backup.BackupMetadata;
-import dev.portolan.daemon.report.ExplainReport;
 import dev.portolan.model.resource.Json;
 
 import java.nio.file.Path;

@@ -1,10 +1,11 @@
 package dev.portolan.daemon.command;
 
+import dev.portolan.cli.client.InputFile;
+import dev.portolan.cli.command.OutputOptions;
 import dev.portolan.config.ConfigProblem;
 import dev.portolan.config.ConfigReader;
 import dev.portolan.config.ConfigResult;
 import dev.portolan.config.ConfigSources;
-import dev.portolan.daemon.client.InputFile;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

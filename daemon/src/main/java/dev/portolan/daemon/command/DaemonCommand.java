@@ -1,8 +1,8 @@
 package dev.portolan.daemon.command;
 
+import dev.portolan.cli.client.ClientException;
 import dev.portolan.config.LogFormat;
 import dev.portolan.config.PortolanConfig;
-import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.node.AccessTokens;
 import dev.portolan.daemon.node.AdminKubeconfig;
 import dev.portolan.daemon.node.ComponentLifecycle;

@@ -1,7 +1,9 @@
 package dev.portolan.daemon.command;
 
-import dev.portolan.daemon.client.ClientException;
-import dev.portolan.daemon.client.GrpcCaller;
+import dev.portolan.cli.client.ClientException;
+import dev.portolan.cli.client.GrpcCaller;
+import dev.portolan.cli.command.ControlAccessOptions;
+import dev.portolan.cli.command.OutputOptions;
 import dev.portolan.daemon.cluster.InformerKubernetesSource;
 import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.resolver.OldGenerationLimiter;

@@ -1,10 +1,12 @@
 package dev.portolan.daemon.command;
 
 import dev.portolan.api.security.PrivateFiles;
+import dev.portolan.cli.client.ClientException;
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.command.ControlAccessOptions;
+import dev.portolan.cli.command.OutputOptions;
 import dev.portolan.control.store.encryption.EncryptionStatus;
 import dev.portolan.control.store.encryption.SecretKeyset;
-import dev.portolan.daemon.client.ClientException;
-import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.model.resource.ResourceKey;
 
 import picocli.CommandLine.Command;

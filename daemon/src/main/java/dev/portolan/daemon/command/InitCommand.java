@@ -2,10 +2,11 @@ package dev.portolan.daemon.command;
 
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.PrivateFiles;
+import dev.portolan.cli.client.ClientException;
+import dev.portolan.cli.command.OutputOptions;
 import dev.portolan.config.ConfigReader;
 import dev.portolan.config.ConfigSources;
 import dev.portolan.config.PortolanConfig;
-import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.node.AccessTokens;
 import dev.portolan.daemon.node.AdminKubeconfig;
 import dev.portolan.daemon.node.ControlNodeLayout;

@@ -1,5 +1,6 @@
 package dev.portolan.daemon.command;
 
+import dev.portolan.cli.client.ClientException;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.config.PortolanConfig.Engine;
 import dev.portolan.control.engines.BackupRestorer;
@@ -8,7 +9,6 @@ import dev.portolan.control.store.backup.Backup;
 import dev.portolan.control.store.backup.BackupFile;
 import dev.portolan.control.store.encryption.SecretCipher;
 import dev.portolan.control.store.state.FederationState;
-import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.node.ControlNodeLayout;
 import dev.portolan.daemon.node.ControlWiring;
 import dev.portolan.daemon.node.DataDirectory;

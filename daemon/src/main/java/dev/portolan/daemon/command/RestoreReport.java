@@ -2,12 +2,12 @@ package dev.portolan.daemon.command;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.cli.report.ExplainReport;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.control.store.backup.BackupMetadata;
 import dev.portolan.control.store.state.FederationState;
 import dev.portolan.daemon.node.ControlNodeLayout;
 import dev.portolan.daemon.node.PkiDirectory;
-import dev.portolan.daemon.report.ExplainReport;
 import dev.portolan.model.resource.Json;
 
 import java.io.IOException;

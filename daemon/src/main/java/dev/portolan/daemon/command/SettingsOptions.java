@@ -1,11 +1,11 @@
 package dev.portolan.daemon.command;
 
+import dev.portolan.cli.client.ClientException;
+import dev.portolan.cli.client.InputFile;
 import dev.portolan.config.ConfigReader;
 import dev.portolan.config.ConfigResult;
 import dev.portolan.config.ConfigSources;
 import dev.portolan.config.PortolanConfig;
-import dev.portolan.daemon.client.ClientException;
-import dev.portolan.daemon.client.InputFile;
 
 import picocli.CommandLine.Option;
 

@@ -1,11 +1,7 @@
 package dev.portolan.daemon.command;
 
-import dev.portolan.daemon.client.ClientException;
+import dev.portolan.cli.client.ClientException;
 import dev.portolan.daemon.node.ComponentLifecycle;
-import dev.portolan.daemon.volumes.KubernetesDrillApi;
-import dev.portolan.daemon.volumes.KubernetesSnapshotApi;
-import dev.portolan.daemon.volumes.KubernetesVolumeApi;
-import dev.portolan.daemon.volumes.NodeNetwork;
 import dev.portolan.members.connect.KubernetesClientSettings;
 import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
@@ -20,6 +16,10 @@ import dev.portolan.replication.agent.VolumeAgent;
 import dev.portolan.replication.agent.VolumeAgentOptions;
 import dev.portolan.replication.csi.CsiSnapshots;
 import dev.portolan.replication.csi.TrialClaims;
+import dev.portolan.replication.kubernetes.KubernetesDrillApi;
+import dev.portolan.replication.kubernetes.KubernetesSnapshotApi;
+import dev.portolan.replication.kubernetes.KubernetesVolumeApi;
+import dev.portolan.replication.kubernetes.NodeNetwork;
 import dev.portolan.replication.mover.PeerTls;
 import dev.portolan.replication.node.HolderPod;
 import dev.portolan.replication.node.LocalPods;

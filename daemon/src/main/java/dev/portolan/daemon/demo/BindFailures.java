@@ -1,6 +1,6 @@
 package dev.portolan.daemon.demo;
 
-import dev.portolan.daemon.client.ClientException;
+import dev.portolan.cli.client.ClientException;
 
 import java.net.BindException;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package dev.portolan.daemon.demo;
 
+import dev.portolan.cli.client.ClientException;
 import dev.portolan.config.PortolanConfig.Engine;
 import dev.portolan.config.PortolanConfig.Etcd;
 import dev.portolan.control.engines.LocalEtcdCluster;
-import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.node.ComponentLifecycle;
 
 import java.io.File;

@@ -1,14 +1,14 @@
 package dev.portolan.daemon.demo;
 
 import dev.portolan.api.security.Kubeconfig;
+import dev.portolan.cli.client.ClientException;
+import dev.portolan.cli.client.ConditionPoller;
+import dev.portolan.cli.client.ConsoleRelay;
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.client.KubectlApply;
+import dev.portolan.cli.client.PlacementClient;
+import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.config.PortolanConfig;
-import dev.portolan.daemon.client.ClientException;
-import dev.portolan.daemon.client.ConditionPoller;
-import dev.portolan.daemon.client.ConsoleRelay;
-import dev.portolan.daemon.client.ControlClient;
-import dev.portolan.daemon.client.KubectlApply;
-import dev.portolan.daemon.client.PlacementClient;
-import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.model.cluster.ClusterName;

@@ -1,6 +1,6 @@
 package dev.portolan.daemon.demo;
 
-import dev.portolan.daemon.client.ControlClient;
+import dev.portolan.cli.client.ControlClient;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.Placement;

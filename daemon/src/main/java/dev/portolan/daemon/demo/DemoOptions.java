@@ -1,7 +1,7 @@
 package dev.portolan.daemon.demo;
 
+import dev.portolan.cli.client.ClientException;
 import dev.portolan.config.PortolanConfig;
-import dev.portolan.daemon.client.ClientException;
 
 import java.nio.file.Path;
 

@@ -1,10 +1,10 @@
 package dev.portolan.daemon.demo;
 
-import dev.portolan.daemon.client.ClientException;
-import dev.portolan.daemon.client.ConsoleRelay;
-import dev.portolan.daemon.report.DecisionDetails;
-import dev.portolan.daemon.report.ExplainReport;
-import dev.portolan.daemon.report.VerdictTable;
+import dev.portolan.cli.client.ClientException;
+import dev.portolan.cli.client.ConsoleRelay;
+import dev.portolan.cli.report.DecisionDetails;
+import dev.portolan.cli.report.ExplainReport;
+import dev.portolan.cli.report.VerdictTable;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.simulator.SimulatedFleetSpec;

@@ -1,6 +1,6 @@
 package dev.portolan.daemon.demo;
 
-import dev.portolan.daemon.client.ClientException;
+import dev.portolan.cli.client.ClientException;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.simulator.SimulatedCluster;
 import dev.portolan.simulator.SimulatedFleet;

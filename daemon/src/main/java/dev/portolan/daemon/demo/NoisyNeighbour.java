@@ -1,8 +1,8 @@
 package dev.portolan.daemon.demo;
 
-import dev.portolan.daemon.client.ControlClient;
-import dev.portolan.daemon.client.KubectlApply;
-import dev.portolan.daemon.client.UserKubeconfig;
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.client.KubectlApply;
+import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.simulator.SimulatedCluster;

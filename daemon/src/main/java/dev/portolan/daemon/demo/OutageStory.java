@@ -1,6 +1,6 @@
 package dev.portolan.daemon.demo;
 
-import dev.portolan.daemon.client.ConditionPoller;
+import dev.portolan.cli.client.ConditionPoller;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;

@@ -1,6 +1,5 @@
 package dev.portolan.daemon.demo;
 
-import dev.portolan.daemon.volumes.KubernetesVolumeApi;
 import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.replication.agent.AgentClock;
@@ -9,6 +8,7 @@ import dev.portolan.replication.agent.AgentNode;
 import dev.portolan.replication.agent.AgentPorts;
 import dev.portolan.replication.agent.VolumeAgent;
 import dev.portolan.replication.agent.VolumeAgentOptions;
+import dev.portolan.replication.kubernetes.KubernetesVolumeApi;
 import dev.portolan.simulator.MemberProgram;
 import dev.portolan.simulator.SimulatedCluster;
 

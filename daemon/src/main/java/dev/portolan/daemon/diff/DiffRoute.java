@@ -4,18 +4,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.access.RbacAuthorizer;
+import dev.portolan.api.body.RequestBodyParser;
 import dev.portolan.api.grpc.PlacementJsonRoutes;
 import dev.portolan.api.grpc.RpcException;
-import dev.portolan.api.kube.protocol.ApiErrors;
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.ApiResponse;
-import dev.portolan.api.kube.protocol.NonResourceRoute;
-import dev.portolan.api.kube.verb.RequestBodyParser;
 import dev.portolan.api.kube.verb.VerbDispatcher;
-import dev.portolan.api.kubefed.KubeFedTranslator;
+import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.protocol.NonResourceRoute;
 import dev.portolan.api.schema.KindLookup;
-import dev.portolan.members.desired.FederationSnapshot;
+import dev.portolan.compat.kubefed.KubeFedTranslator;
 import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.placement.StoreState;
 import dev.portolan.model.placement.WhatIf;
@@ -26,6 +25,9 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.propagation.desired.FederationSnapshot;
+import dev.portolan.propagation.diff.CopyComparison;
+import dev.portolan.propagation.diff.FleetDiff;
 import dev.portolan.scheduler.loop.whatif.SimulatedWhatIf;
 
 import java.util.ArrayList;
@@ -55,12 +57,11 @@ public record DiffRoute(
         Function<ResourceStore, VerbDispatcher> verbs,
         SimulatedWhatIf whatIf,
         Function<Supplier<FleetDiff>, FleetDiff> slots) {
-    public static final String PATH = "/portolan/v1/diff";
 
     private static final int MAX_MANIFESTS = 500;
 
     public NonResourceRoute route() {
-        return NonResourceRoute.of("POST", PATH, this::handle);
+        return NonResourceRoute.of("POST", FleetDiff.PATH, this::handle);
     }
 
     private ApiResponse handle(ApiRequest request) {
@@ -70,6 +71,8 @@ public record DiffRoute(
         }
         try {
             return ApiResponse.json(200, Json.tree(slots.apply(() -> compare(changes, request))));
+        } catch (CopyComparison.TooLargeException e) {
+            throw ApiErrors.tooLarge(String.valueOf(e.getMessage()));
         } catch (RpcException e) {
             throw new ApiException(PlacementJsonRoutes.toStatus(e));
         }

@@ -3,11 +3,11 @@ package dev.portolan.daemon.diff;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.kube.protocol.ApiErrors;
-import dev.portolan.api.kube.protocol.ApiRequest;
 import dev.portolan.api.kube.verb.DryRunResult;
 import dev.portolan.api.kube.verb.ResourceRequest;
 import dev.portolan.api.kube.verb.VerbDispatcher;
+import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.schema.KindLookup;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.override.OverrideTarget;
@@ -52,7 +52,7 @@ final class DryRunApplier {
     /**
      * Returns the object as it would be stored; empty if its content would not change.
      *
-     * @throws dev.portolan.api.kube.protocol.ApiException if the apply would be refused
+     * @throws dev.portolan.api.protocol.ApiException if the apply would be refused
      */
     Optional<WhatIf.ObjectApplied> apply(Document manifest) {
         ResourceRequest apply = applyRequest(manifest);

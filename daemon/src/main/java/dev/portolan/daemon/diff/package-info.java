@@ -1,6 +1,6 @@
 /**
- * The server side of {@code portolan diff}, which predicts the changes in each member, and the text
- * form of its result.
+ * The server side of {@code portolan diff}, which joins the API's dry runs, the scheduler and
+ * propagation.
  */
 @NullMarked
 package dev.portolan.daemon.diff;

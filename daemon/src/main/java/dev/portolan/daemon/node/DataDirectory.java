@@ -5,10 +5,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.security.PrivateFiles;
+import dev.portolan.cli.client.ClientException;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.config.PortolanConfig.Engine;
 import dev.portolan.control.raft.disk.DataDirectories;
-import dev.portolan.daemon.client.ClientException;
 import dev.portolan.model.resource.Json;
 
 import java.io.IOException;

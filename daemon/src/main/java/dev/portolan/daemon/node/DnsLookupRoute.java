@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.access.RbacAuthorizer;
-import dev.portolan.api.kube.protocol.ApiErrors;
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.ApiResponse;
-import dev.portolan.api.kube.protocol.FailureStatus;
-import dev.portolan.api.kube.protocol.NonResourceRoute;
+import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.protocol.FailureStatus;
+import dev.portolan.api.protocol.NonResourceRoute;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.Cidr;

@@ -1,10 +1,10 @@
 package dev.portolan.daemon.node;
 
-import dev.portolan.api.admission.AdmissionCheck;
 import dev.portolan.api.admission.AutoscalerCheck;
 import dev.portolan.api.admission.BuiltInAdmissionChecks;
-import dev.portolan.api.kube.protocol.StatusCause;
+import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.schema.KindLookup;
+import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.discovery.names.GlobalNamesBuilder;
 import dev.portolan.discovery.names.NameRefusal;
 import dev.portolan.dns.names.GlobalNameValidator;

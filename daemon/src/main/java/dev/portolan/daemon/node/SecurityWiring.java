@@ -9,9 +9,9 @@ import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.CertificateFiles;
 import dev.portolan.api.security.OidcOptions;
 import dev.portolan.api.security.OidcTokenVerifier;
+import dev.portolan.cli.client.ClientException;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.config.SecurityConfig;
-import dev.portolan.daemon.client.ClientException;
 import dev.portolan.model.net.HostPort;
 
 import io.micrometer.core.instrument.FunctionCounter;

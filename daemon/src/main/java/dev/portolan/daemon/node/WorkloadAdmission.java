@@ -1,7 +1,7 @@
 package dev.portolan.daemon.node;
 
-import dev.portolan.api.admission.AdmissionCheck;
-import dev.portolan.api.kube.protocol.StatusCause;
+import dev.portolan.api.protocol.StatusCause;
+import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.scheduler.loop.workload.WorkloadAdmissionCheck;
 

@@ -1,10 +1,10 @@
 package dev.portolan.daemon.telemetry;
 
 import dev.portolan.control.store.state.FederationState;
-import dev.portolan.members.apply.MemberWriteObserver;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.propagation.apply.MemberWriteObserver;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;

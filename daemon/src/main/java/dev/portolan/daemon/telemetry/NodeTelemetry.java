@@ -6,12 +6,13 @@ import dev.portolan.api.listener.ServingEndpoint;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.control.engines.ControlNode;
 import dev.portolan.control.store.InterceptedStore;
+import dev.portolan.controller.ControllerLiveness;
 import dev.portolan.controller.ControllerRuntime;
-import dev.portolan.members.apply.MemberWriteObserver;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.propagation.apply.MemberWriteObserver;
 
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Timer;
@@ -35,6 +36,7 @@ public final class NodeTelemetry implements AutoCloseable {
     private final PrometheusMeterRegistry registry =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final PlacementMetrics placement = new PlacementMetrics(registry);
+    private final ControllerLiveness liveness = new ControllerLiveness();
     private final ControlNode control;
     private final Optional<NodeTraces> traces;
     private final MemberWriteMetrics memberWrites;
@@ -129,7 +131,7 @@ public final class NodeTelemetry implements AutoCloseable {
     /** Returns the ports under which controllers run and are measured. */
     public ControllerRuntime.Ports controllerPorts() {
         return new ControllerRuntime.Ports(
-                control.store(), control.leadership(), events(), registry);
+                control.store(), control.leadership(), events(), registry, liveness);
     }
 
     public MemberWriteObserver memberWrites() {

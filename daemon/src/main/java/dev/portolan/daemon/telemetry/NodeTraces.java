@@ -1,12 +1,11 @@
 package dev.portolan.daemon.telemetry;
 
-import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.listener.RequestTracer;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.control.store.InterceptedStore;
 import dev.portolan.dns.plugin.trace.ZipkinFormat;
-import dev.portolan.members.apply.MemberWriteObserver;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlanCommitter;
@@ -15,6 +14,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
+import dev.portolan.propagation.apply.MemberWriteObserver;
 
 import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.trace.Span;

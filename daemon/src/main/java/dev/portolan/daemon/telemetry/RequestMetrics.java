@@ -3,8 +3,8 @@ package dev.portolan.daemon.telemetry;
 import dev.portolan.api.audit.AuditLog;
 import dev.portolan.api.audit.AuditedRequest;
 import dev.portolan.api.audit.RequestAudit;
-import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.ApiResponse;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.security.AuthenticationResult;
 
 import io.micrometer.core.instrument.Counter;

@@ -3,9 +3,9 @@ package dev.portolan.daemon.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.portolan.cli.client.BackupClient;
+import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.control.store.InMemoryStore;
-import dev.portolan.daemon.client.BackupClient;
-import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.model.control.BackupSource;
 import dev.portolan.model.fixture.FakeControlCluster;
 

@@ -2,6 +2,8 @@ package dev.portolan.daemon.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.cli.command.FailureReporter;
+import dev.portolan.cli.command.OutputOptions;
 import dev.portolan.daemon.Portolan;
 
 import org.junit.jupiter.api.Test;

@@ -3,10 +3,10 @@ package dev.portolan.daemon.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.portolan.cli.client.GrpcCaller;
+import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.daemon.Portolan;
-import dev.portolan.daemon.client.GrpcCaller;
-import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.resolver.RemoteCatalogSource;
 import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;

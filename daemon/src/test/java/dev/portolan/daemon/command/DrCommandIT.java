@@ -3,10 +3,10 @@ package dev.portolan.daemon.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.daemon.client.ControlClient;
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.recovery.RecoveryClient;
 import dev.portolan.daemon.command.CliFixture.CommandResult;
 import dev.portolan.daemon.demo.TestFederation;
-import dev.portolan.daemon.recovery.RecoveryClient;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;

@@ -4,9 +4,9 @@ import static dev.portolan.daemon.command.CliFixture.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.config.ConfigSources;
 import dev.portolan.config.PortolanConfig;
-import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.command.CliFixture.CommandResult;
 import dev.portolan.daemon.node.AdminKubeconfig;
 import dev.portolan.daemon.node.PkiDirectory;

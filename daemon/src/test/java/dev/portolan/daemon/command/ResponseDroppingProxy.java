@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 
 import dev.portolan.api.security.CertificateAuthority;
-import dev.portolan.daemon.client.UserKubeconfig;
+import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.daemon.command.CliFixture.CommandResult;
 
 import io.vertx.core.Future;

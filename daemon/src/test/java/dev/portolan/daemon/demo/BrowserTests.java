@@ -6,9 +6,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.client.KubectlApply;
 import dev.portolan.daemon.Portolan;
-import dev.portolan.daemon.client.ControlClient;
-import dev.portolan.daemon.client.KubectlApply;
 import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;

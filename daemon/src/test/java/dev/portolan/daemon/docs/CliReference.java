@@ -1,7 +1,7 @@
 package dev.portolan.daemon.docs;
 
+import dev.portolan.cli.command.ExitCode;
 import dev.portolan.daemon.Portolan;
-import dev.portolan.daemon.command.ExitCode;
 
 import picocli.CommandLine;
 

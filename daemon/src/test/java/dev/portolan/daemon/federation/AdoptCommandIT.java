@@ -16,8 +16,8 @@ import static dev.portolan.model.resource.ResourceType.VOLUME_CLAIMS;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.cli.client.ControlClient;
 import dev.portolan.daemon.Portolan;
-import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.model.quantity.Millicores;
 import dev.portolan.model.resource.Namespace;

@@ -3,8 +3,8 @@ package dev.portolan.daemon.federation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.daemon.client.ControlClient;
-import dev.portolan.daemon.client.UserKubeconfig;
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.model.fixture.LoopbackPorts;
 
 import org.junit.jupiter.api.Tag;

@@ -3,7 +3,7 @@ package dev.portolan.daemon.federation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.daemon.client.ControlClient;
+import dev.portolan.cli.client.ControlClient;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.simulator.SimulatedFleetSpec;

@@ -2,7 +2,7 @@ package dev.portolan.daemon.federation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.daemon.client.UserKubeconfig;
+import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.model.net.Pem;
 import dev.portolan.model.resource.Document;

@@ -9,10 +9,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.IssuedCertificate;
-import dev.portolan.daemon.client.BackupClient;
-import dev.portolan.daemon.client.ClientException;
-import dev.portolan.daemon.client.ControlClient;
-import dev.portolan.daemon.client.UserKubeconfig;
+import dev.portolan.cli.client.BackupClient;
+import dev.portolan.cli.client.ClientException;
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.members.connect.MemberAccess;

@@ -8,10 +8,10 @@ import static dev.portolan.daemon.federation.MirroredMember.SHOP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.daemon.client.ControlClient;
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.recovery.ProtectionReport;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.daemon.federation.FakeMirroredStorage.Site;
-import dev.portolan.daemon.recovery.ProtectionReport;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;

@@ -8,9 +8,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.schema.MemberCrds;
 import dev.portolan.daemon.node.ComponentLifecycle;
-import dev.portolan.daemon.volumes.KubernetesSnapshotApi;
-import dev.portolan.daemon.volumes.KubernetesVolumeApi;
-import dev.portolan.daemon.volumes.NodeNetwork;
 import dev.portolan.members.connect.KubernetesClientSettings;
 import dev.portolan.members.connect.MemberApi;
 import dev.portolan.members.connect.MemberClientFactory;
@@ -30,6 +27,9 @@ import dev.portolan.replication.agent.PodFence;
 import dev.portolan.replication.agent.VolumeAgent;
 import dev.portolan.replication.agent.VolumeAgentOptions;
 import dev.portolan.replication.csi.CsiSnapshots;
+import dev.portolan.replication.kubernetes.KubernetesSnapshotApi;
+import dev.portolan.replication.kubernetes.KubernetesVolumeApi;
+import dev.portolan.replication.kubernetes.NodeNetwork;
 import dev.portolan.replication.mover.PeerAuthority;
 import dev.portolan.replication.node.HolderPod;
 
@@ -58,7 +58,8 @@ final class CsiMember implements AutoCloseable {
     private static final ClusterName NAME = new ClusterName("fra");
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Path AGENT_MANIFESTS =
-            Path.of("src/main/resources/dev/portolan/daemon/join/volumes.yaml").toAbsolutePath();
+            Path.of("../cli/src/main/resources/dev/portolan/cli/join/volumes.yaml")
+                    .toAbsolutePath();
 
     final FakeCsiDriver driver;
     final Path agentDirectory;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.daemon.client.KubectlApply;
+import dev.portolan.cli.client.KubectlApply;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;

@@ -9,10 +9,10 @@ import com.google.common.io.RecursiveDeleteOption;
 
 import dev.portolan.api.security.Kubeconfig;
 import dev.portolan.api.security.UserIdentity;
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.client.KubectlApply;
+import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.control.engines.LocalEtcdCluster;
-import dev.portolan.daemon.client.ControlClient;
-import dev.portolan.daemon.client.KubectlApply;
-import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.model.fixture.ExternalPrograms;

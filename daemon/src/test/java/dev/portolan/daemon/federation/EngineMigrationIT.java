@@ -8,13 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.client.KubectlApply;
+import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.config.PortolanConfig.Engine;
 import dev.portolan.control.engines.ControlNode;
 import dev.portolan.control.engines.ControlOptions;
 import dev.portolan.control.engines.LocalEtcdCluster;
-import dev.portolan.daemon.client.ControlClient;
-import dev.portolan.daemon.client.KubectlApply;
-import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.federation.ConfiguredNode.CommandResult;
 import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.model.control.NodeAddress;

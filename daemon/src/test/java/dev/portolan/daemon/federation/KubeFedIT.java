@@ -3,10 +3,10 @@ package dev.portolan.daemon.federation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.api.kubefed.KubeFedTranslator;
 import dev.portolan.api.schema.KindRegistry;
-import dev.portolan.daemon.client.ControlClient;
-import dev.portolan.daemon.client.KubectlApply;
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.client.KubectlApply;
+import dev.portolan.compat.kubefed.KubeFedTranslator;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;

@@ -3,7 +3,7 @@ package dev.portolan.daemon.federation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.daemon.client.KubectlApply;
+import dev.portolan.cli.client.KubectlApply;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.model.placement.Placement;

@@ -18,7 +18,7 @@ import dev.portolan.api.grpc.v1.ObjectType;
 import dev.portolan.api.grpc.v1.PlaceBatchRequest;
 import dev.portolan.api.grpc.v1.PlacementServiceGrpcClient;
 import dev.portolan.api.grpc.v1.ReplicaServiceGrpcClient;
-import dev.portolan.daemon.client.UserKubeconfig;
+import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.model.fixture.LocalKubeApiserver;
 import dev.portolan.model.resource.Document;

@@ -6,11 +6,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.portolan.api.schema.MemberCrds;
 import dev.portolan.api.security.Kubeconfig;
-import dev.portolan.daemon.client.ControlClient;
-import dev.portolan.daemon.client.KubectlApply;
-import dev.portolan.daemon.client.UserKubeconfig;
-import dev.portolan.daemon.volumes.KubernetesVolumeApi;
-import dev.portolan.daemon.volumes.NodeNetwork;
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.client.KubectlApply;
+import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.cluster.ClusterName;
@@ -27,6 +25,8 @@ import dev.portolan.replication.agent.PodFence;
 import dev.portolan.replication.agent.VolumeAgent;
 import dev.portolan.replication.agent.VolumeAgentOptions;
 import dev.portolan.replication.csiaddons.StorageKind;
+import dev.portolan.replication.kubernetes.KubernetesVolumeApi;
+import dev.portolan.replication.kubernetes.NodeNetwork;
 import dev.portolan.replication.mover.PeerAuthority;
 
 import java.io.IOException;
@@ -86,7 +86,7 @@ final class MirroredMember implements AutoCloseable {
         admin = new ControlClient(config);
         await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> apply(clusterManifests()));
         MemberCrds.volumeDefinitions().forEach(new KubectlApply(admin)::apply);
-        KubectlApply.read(name, resource("/dev/portolan/daemon/join/volumes.yaml")).stream()
+        KubectlApply.read(name, resource("/dev/portolan/cli/join/volumes.yaml")).stream()
                 .filter(object -> !object.kind().equals("DaemonSet"))
                 .forEach(new KubectlApply(admin)::apply);
         String token =

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.api.security.CertificateAuthority;
-import dev.portolan.daemon.client.ControlClient;
-import dev.portolan.daemon.client.UserKubeconfig;
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.members.connect.KubernetesClientSettings;
 import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberCredentials;

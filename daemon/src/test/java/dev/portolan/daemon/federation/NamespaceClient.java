@@ -3,9 +3,9 @@ package dev.portolan.daemon.federation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.daemon.client.ControlClient;
-import dev.portolan.daemon.client.KubectlApply;
-import dev.portolan.daemon.client.UserKubeconfig;
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.client.KubectlApply;
+import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;

@@ -13,8 +13,8 @@ import static dev.portolan.model.resource.ResourceType.PLACEMENT_POLICIES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.portolan.daemon.client.ControlClient;
-import dev.portolan.daemon.client.KubectlApply;
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.client.KubectlApply;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Document;

@@ -1,6 +1,6 @@
 package dev.portolan.daemon.federation;
 
-import dev.portolan.daemon.client.KubectlApply;
+import dev.portolan.cli.client.KubectlApply;
 import dev.portolan.model.fixture.ConformanceData;
 import dev.portolan.model.resource.Document;
 

@@ -5,12 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.Kubeconfig;
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.client.GrpcCaller;
+import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.config.ConfigReader;
 import dev.portolan.config.ConfigResult;
 import dev.portolan.config.ConfigSources;
-import dev.portolan.daemon.client.ControlClient;
-import dev.portolan.daemon.client.GrpcCaller;
-import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.daemon.node.AccessTokens;
 import dev.portolan.daemon.node.ComponentLifecycle;

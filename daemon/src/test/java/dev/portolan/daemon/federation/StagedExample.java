@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.cli.client.ControlClient;
 import dev.portolan.daemon.Portolan;
-import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;

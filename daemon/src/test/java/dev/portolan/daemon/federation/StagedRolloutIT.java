@@ -5,7 +5,7 @@ import static dev.portolan.daemon.federation.StagedExample.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.daemon.client.ControlClient;
+import dev.portolan.cli.client.ControlClient;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.model.resource.Namespace;

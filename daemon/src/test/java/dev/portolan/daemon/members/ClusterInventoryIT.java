@@ -12,8 +12,6 @@ import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
-import dev.portolan.members.apply.MemberWriteObserver;
-import dev.portolan.members.runtime.MembersRuntime;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
@@ -24,6 +22,8 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
+import dev.portolan.propagation.apply.MemberWriteObserver;
+import dev.portolan.propagation.runtime.MembersRuntime;
 
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;

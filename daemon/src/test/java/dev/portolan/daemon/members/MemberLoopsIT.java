@@ -12,8 +12,6 @@ import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
-import dev.portolan.members.apply.MemberWriteObserver;
-import dev.portolan.members.runtime.MembersRuntime;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
@@ -28,6 +26,8 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.service.MemberService;
+import dev.portolan.propagation.apply.MemberWriteObserver;
+import dev.portolan.propagation.runtime.MembersRuntime;
 
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterEach;

@@ -4,17 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.api.kube.protocol.ApiResponse;
-import dev.portolan.api.kube.protocol.FailureStatus;
-import dev.portolan.api.kube.protocol.NonResourceRoute;
+import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.protocol.FailureStatus;
+import dev.portolan.api.protocol.NonResourceRoute;
+import dev.portolan.cli.client.KubectlApply;
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.controller.ControllerRuntime;
-import dev.portolan.daemon.client.KubectlApply;
 import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
-import dev.portolan.members.apply.MemberWriteObserver;
-import dev.portolan.members.runtime.MembersRuntime;
 import dev.portolan.members.view.MemberLink;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
@@ -32,6 +30,9 @@ import dev.portolan.model.view.MemberViewPorts;
 import dev.portolan.model.view.PodStreams;
 import dev.portolan.model.view.ResourceMetricsSource;
 import dev.portolan.model.view.ResourceMetricsSource.Usage;
+import dev.portolan.propagation.apply.MemberWriteObserver;
+import dev.portolan.propagation.diff.TemplateDryRun;
+import dev.portolan.propagation.runtime.MembersRuntime;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -139,7 +140,7 @@ class MemberViewPortsIT {
                                 new FederationUid("ours"),
                                 InstantSource.system()));
         await().ignoreException(MemberException.class).until(() -> runtime.link(EDGE) != null);
-        ports = MemberLink.ports(runtime::link, federation);
+        ports = MemberLink.ports(runtime::link, new TemplateDryRun(runtime::link, federation));
         put(ResourceType.DEPLOYMENTS, "web", 10, COPY);
         put(ResourceType.REPLICA_SETS, "web-1", 10, ownedBy("Deployment", "web"));
         put(ResourceType.REPLICA_SETS, "own", 10, "labels: {}");

@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.portolan.daemon.client.KubectlApply;
+import dev.portolan.cli.client.KubectlApply;
+import dev.portolan.cli.join.MemberRegistry;
 import dev.portolan.daemon.demo.TestFederation;
-import dev.portolan.daemon.join.MemberRegistry;
 import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.members.connect.MemberApi;

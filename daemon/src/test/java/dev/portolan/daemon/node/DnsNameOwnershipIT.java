@@ -3,10 +3,10 @@ package dev.portolan.daemon.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.api.admission.AdmissionCheck;
-import dev.portolan.api.kube.protocol.StatusCause;
+import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
+import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.discovery.names.GlobalNamesBuilder;

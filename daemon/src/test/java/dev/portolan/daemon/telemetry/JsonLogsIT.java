@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.joran.JoranConfigurator;
 
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.client.KubectlApply;
+import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.daemon.Portolan;
-import dev.portolan.daemon.client.ControlClient;
-import dev.portolan.daemon.client.KubectlApply;
-import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.model.fixture.LoopbackPorts;
 import dev.portolan.model.resource.Document;
 

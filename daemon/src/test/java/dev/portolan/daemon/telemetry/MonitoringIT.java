@@ -13,7 +13,6 @@ import dev.portolan.config.PortolanConfig;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.node.PortolanNode;
-import dev.portolan.members.apply.ManifestApplier;
 import dev.portolan.model.fixture.PrometheusScraper;
 import dev.portolan.model.net.Pem;
 import dev.portolan.model.resource.Document;
@@ -21,6 +20,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.propagation.apply.ManifestApplier;
 import dev.portolan.simulator.SimulatedFleetSpec;
 
 import org.junit.jupiter.api.AfterAll;

@@ -48,6 +48,7 @@ public final class MemberConnection implements AutoCloseable {
     private final MemberApi api;
     private final ConcurrentHashMap<Namespace, Boolean> knownNamespaces = new ConcurrentHashMap<>();
     private volatile ApiCatalog catalog = ApiCatalog.EMPTY;
+    private volatile boolean closed;
 
     public MemberConnection(ClusterName member, KubernetesClient client, Duration requestTimeout) {
         this.member = member;
@@ -393,6 +394,12 @@ public final class MemberConnection implements AutoCloseable {
 
     @Override
     public void close() {
+        closed = true;
         client.close();
+    }
+
+    /** Returns true once requests fail because the connection has been replaced or removed. */
+    public boolean isClosed() {
+        return closed;
     }
 }

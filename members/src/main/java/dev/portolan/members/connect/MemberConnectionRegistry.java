@@ -49,7 +49,7 @@ public final class MemberConnectionRegistry implements MemberPort, AutoCloseable
     private final ConcurrentSkipListMap<ClusterName, Entry> entries = new ConcurrentSkipListMap<>();
     private final Map<ClusterName, StreamingClient> streamingClients = new ConcurrentHashMap<>();
 
-    private final Listeners<ClusterName> opened = new Listeners<>();
+    private final Listeners<ClusterName> changes = new Listeners<>();
 
     /** The Secrets that the members named at the last refresh. */
     private volatile Set<ResourceKey> secrets = Set.of();
@@ -95,12 +95,8 @@ public final class MemberConnectionRegistry implements MemberPort, AutoCloseable
         KubeconfigInvalid
     }
 
-    /**
-     * Reconciles the connections with the MemberClusters and Secrets in the local store.
-     *
-     * @param beforeClose called with a member's name before its entry is replaced or removed
-     */
-    public synchronized void refresh(Consumer<ClusterName> beforeClose) {
+    /** Reconciles the connections with the MemberClusters and Secrets in the local store. */
+    public synchronized void refresh() {
         Map<ClusterName, StoredObject> storedMembers = new TreeMap<>();
         for (StoredObject object :
                 store.list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, ReadConsistency.LOCAL)
@@ -110,15 +106,15 @@ public final class MemberConnectionRegistry implements MemberPort, AutoCloseable
         }
         for (ClusterName member : new TreeSet<>(entries.keySet())) {
             if (!storedMembers.containsKey(member)) {
-                beforeClose.accept(member);
                 close(member, entries.remove(member));
+                changes.publish(member);
             }
         }
         secrets =
                 storedMembers.values().stream()
                         .flatMap(member -> secretKey(member.content()).stream())
                         .collect(Collectors.toSet());
-        storedMembers.forEach((name, object) -> refresh(name, object.content(), beforeClose));
+        storedMembers.forEach((name, object) -> refresh(name, object.content()));
     }
 
     /** Returns true if a change in the store calls for a {@link #refresh}. */
@@ -134,24 +130,22 @@ public final class MemberConnectionRegistry implements MemberPort, AutoCloseable
                         .isEmpty();
     }
 
-    /** Sends a listener the name of each member whose entry is new or replaced. */
+    /** Sends a listener the name of each member whose entry is new, replaced or removed. */
     public ResourceStore.Subscription subscribe(Consumer<ClusterName> listener) {
-        return opened.add(listener);
+        return changes.add(listener);
     }
 
-    private void refresh(ClusterName name, Document object, Consumer<ClusterName> beforeClose) {
+    private void refresh(ClusterName name, Document object) {
         Optional<StoredObject> secret =
                 secretKey(object).flatMap(key -> store.get(key, ReadConsistency.LOCAL));
         ConnectionFingerprint fingerprint =
                 ConnectionFingerprint.of(object, secret.map(StoredObject::content));
         Entry existing = entries.get(name);
         if (existing == null || !existing.fingerprint().equals(fingerprint)) {
-            if (existing != null) {
-                beforeClose.accept(name);
-            }
+
             close(name, existing);
             entries.put(name, open(name, object, secret, fingerprint));
-            opened.publish(name);
+            changes.publish(name);
         }
     }
 

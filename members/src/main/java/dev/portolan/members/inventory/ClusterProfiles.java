@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** The content of a member's ClusterProfile (KEP-4322). Pure. */
-final class ClusterProfiles {
-    static final String API_VERSION = "multicluster.x-k8s.io/v1alpha1";
+public final class ClusterProfiles {
+    public static final String API_VERSION = "multicluster.x-k8s.io/v1alpha1";
     static final String KIND = "ClusterProfile";
     static final String CLUSTER_SET_LABEL = "multicluster.x-k8s.io/clusterset";
 
@@ -30,12 +30,12 @@ final class ClusterProfiles {
     private ClusterProfiles() {}
 
     /** Returns false for the profile of another cluster manager. */
-    static boolean isOurs(Document profile) {
+    public static boolean isOurs(Document profile) {
         return profile.text("spec", "clusterManager", "name").equals(MANAGER);
     }
 
     /** Returns the properties that KEP-2149 defines, by name. */
-    static Map<String, String> identity(MemberCluster member, InventoryOptions options) {
+    public static Map<String, String> identity(MemberCluster member, InventoryOptions options) {
         return Map.of(
                 "cluster.clusterset.k8s.io", member.name().value(),
                 "clusterset.k8s.io", options.clusterSet());

@@ -27,7 +27,7 @@ import java.util.Set;
  * needs the memory of one object. Reads throw {@link MemberException} if the response is broken,
  * stalls or has an oversized object.
  */
-final class JsonResponse implements AutoCloseable {
+public final class JsonResponse implements AutoCloseable {
     /** Twice the size that etcd accepts by default. */
     private static final int MAX_OBJECT_BYTES = 3 << 20;
 
@@ -50,20 +50,20 @@ final class JsonResponse implements AutoCloseable {
         this.response = response;
     }
 
-    int status() {
+    public int status() {
         return response.status();
     }
 
-    boolean isSuccess() {
+    public boolean isSuccess() {
         return status() / 100 == 2;
     }
 
-    List<String> header(String name) {
+    public List<String> header(String name) {
         return response.header(name);
     }
 
     /** Reads the body as one object. */
-    Document document() throws InterruptedException {
+    public Document document() throws InterruptedException {
         try (JsonParser parser = READER.createParser(body)) {
             return Document.wrap(readObject(parser));
         } catch (IOException e) {
@@ -74,7 +74,7 @@ final class JsonResponse implements AutoCloseable {
     /**
      * Returns the message of an error's Status, or the status code if the body is something else.
      */
-    String errorMessage() throws InterruptedException {
+    public String errorMessage() throws InterruptedException {
         try {
             return document()
                     .optionalText("message")

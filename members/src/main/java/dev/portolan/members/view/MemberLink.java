@@ -6,7 +6,7 @@ import dev.portolan.members.connect.StreamingClient;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.view.MemberDryRun;
 import dev.portolan.model.view.MemberViewPorts;
 
 import java.time.Duration;
@@ -32,12 +32,12 @@ public record MemberLink(
     }
 
     /** Returns the ports of the federated view. */
-    public static MemberViewPorts ports(Source links, ResourceStore store) {
+    public static MemberViewPorts ports(Source links, MemberDryRun dryRun) {
         return new MemberViewPorts(
                 new MemberObjectReader(links),
                 new PodStreamOpener(links),
                 new ResourceMetricsReader(links, MAX_USAGE_AGE),
-                new TemplateDryRun(links, store));
+                dryRun);
     }
 
     ClusterName member() {
@@ -51,12 +51,12 @@ public record MemberLink(
                 client.send("GET", path, Map.of("Accept", List.of(accept)), Optional.empty()));
     }
 
-    JsonResponse get(String path) throws InterruptedException {
+    public JsonResponse get(String path) throws InterruptedException {
         return get(path, "application/json");
     }
 
     /** Sends a request with a body, whose response the caller closes. */
-    JsonResponse send(String method, String path, String contentType, Document body)
+    public JsonResponse send(String method, String path, String contentType, Document body)
             throws InterruptedException {
         return new JsonResponse(
                 member(),

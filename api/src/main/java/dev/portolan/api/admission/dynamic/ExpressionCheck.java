@@ -8,9 +8,9 @@ import dev.portolan.api.admission.match.AdmissionExpression;
 import dev.portolan.api.admission.match.AdmissionRequest;
 import dev.portolan.api.admission.policy.AdmissionPolicy;
 import dev.portolan.api.admission.webhook.Webhook;
-import dev.portolan.api.kube.protocol.ApiErrors;
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.StatusCause;
+import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.api.admission.match.AdmissionContext;
 import dev.portolan.api.admission.match.AdmissionRequest;
 import dev.portolan.api.admission.policy.AdmissionPolicy;
-import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.resource.Document;

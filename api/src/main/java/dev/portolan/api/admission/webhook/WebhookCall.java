@@ -8,7 +8,7 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 
 import dev.portolan.api.admission.match.MatchedRequest;
-import dev.portolan.api.kube.protocol.ResponseJson;
+import dev.portolan.api.protocol.ResponseJson;
 import dev.portolan.model.net.Pem;
 
 import java.net.URI;

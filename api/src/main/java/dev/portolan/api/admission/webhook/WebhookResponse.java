@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.kube.protocol.FailureStatus;
-import dev.portolan.api.kube.protocol.StatusCause;
+import dev.portolan.api.protocol.FailureStatus;
+import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.MessageText;

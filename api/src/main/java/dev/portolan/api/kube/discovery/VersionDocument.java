@@ -2,7 +2,7 @@ package dev.portolan.api.kube.discovery;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.kube.protocol.ResponseJson;
+import dev.portolan.api.protocol.ResponseJson;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

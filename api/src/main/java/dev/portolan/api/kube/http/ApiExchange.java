@@ -4,11 +4,11 @@ import dev.portolan.api.audit.RequestAudit;
 import dev.portolan.api.flow.ClientConnection;
 import dev.portolan.api.flow.RequestPermit;
 import dev.portolan.api.flow.ThrottledException;
-import dev.portolan.api.kube.protocol.AcceptHeader;
-import dev.portolan.api.kube.protocol.ApiErrors;
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.ApiResponse;
-import dev.portolan.api.kube.protocol.FailureStatus;
+import dev.portolan.api.protocol.AcceptHeader;
+import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.protocol.FailureStatus;
 import dev.portolan.model.view.MemberStream;
 
 import io.vertx.core.Context;

@@ -1,7 +1,7 @@
 package dev.portolan.api.kube.http;
 
 import dev.portolan.api.flow.RequestPermit;
-import dev.portolan.api.kube.protocol.WatchEventSource;
+import dev.portolan.api.protocol.WatchEventSource;
 
 import io.vertx.core.Future;
 

@@ -2,7 +2,7 @@ package dev.portolan.api.kube.table;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.kube.protocol.ResponseJson;
+import dev.portolan.api.protocol.ResponseJson;
 import dev.portolan.model.resource.StoredObject;
 
 import java.io.ByteArrayOutputStream;

@@ -6,11 +6,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.convert.KindConversion;
 import dev.portolan.api.defaults.KindDefaults;
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.ApiResponse;
-import dev.portolan.api.kube.protocol.ResponseJson;
-import dev.portolan.api.kube.query.ListPage;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.protocol.ResponseJson;
+import dev.portolan.api.query.ListPage;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.schema.VersionConversion;
 import dev.portolan.api.schema.column.PrinterColumn;

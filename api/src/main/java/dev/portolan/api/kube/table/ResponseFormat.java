@@ -1,8 +1,8 @@
 package dev.portolan.api.kube.table;
 
-import dev.portolan.api.kube.protocol.AcceptHeader;
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.ApiRequest;
+import dev.portolan.api.protocol.AcceptHeader;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.ApiRequest;
 
 /**
  * The representation that a client requests in its {@code Accept} header: full objects, a Table, or

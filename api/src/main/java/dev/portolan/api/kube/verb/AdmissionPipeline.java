@@ -4,17 +4,16 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.access.ObjectWrite;
 import dev.portolan.api.access.WriteAuthorizer;
-import dev.portolan.api.admission.AdmissionCheck;
 import dev.portolan.api.flow.RequestCost;
-import dev.portolan.api.kube.protocol.ApiErrors;
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.StatusCause;
-import dev.portolan.api.kubefed.sync.KubeFedAdmission;
+import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.schema.SchemaDefaults;
 import dev.portolan.api.schema.SchemaValidator;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.schema.ValidationReport;
+import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.api.validation.KindValidator;
 import dev.portolan.model.resource.Document;
 
@@ -32,19 +31,19 @@ final class AdmissionPipeline {
     private final AdmissionCheck.ObjectLister objectLister;
     private final WriteAuthorizer authorizer;
     private final OverrideAdmission overrides;
-    private final KubeFedAdmission kubeFed;
+    private final TranslationAdmission translation;
 
     AdmissionPipeline(
             List<AdmissionCheck> admissionChecks,
             AdmissionCheck.ObjectLister objectLister,
             WriteAuthorizer authorizer,
             OverrideAdmission overrides,
-            KubeFedAdmission kubeFed) {
+            TranslationAdmission translation) {
         this.overrides = overrides;
         this.admissionChecks = List.copyOf(admissionChecks);
         this.objectLister = objectLister;
         this.authorizer = authorizer;
-        this.kubeFed = kubeFed;
+        this.translation = translation;
     }
 
     /**
@@ -124,7 +123,7 @@ final class AdmissionPipeline {
                         warnings::add);
         warnings.addAll(overrides.check(resourceRequest, authorized, old));
         Document admitted =
-                kubeFed.admit(
+                translation.admit(
                         new ObjectWrite(
                                 resourceRequest.request().caller(), kind.type(), authorized, old),
                         warnings::add);

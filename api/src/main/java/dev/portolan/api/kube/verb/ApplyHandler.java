@@ -3,18 +3,19 @@ package dev.portolan.api.kube.verb;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.access.RbacAuthorizer;
+import dev.portolan.api.body.RequestBodyParser;
 import dev.portolan.api.convert.KindConversion;
 import dev.portolan.api.defaults.AuthoredForm;
 import dev.portolan.api.defaults.KindDefaults;
-import dev.portolan.api.kube.protocol.ApiErrors;
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.ApiResponse;
-import dev.portolan.api.kube.protocol.FailureStatus;
-import dev.portolan.api.kube.protocol.StatusCause;
 import dev.portolan.api.kube.table.ObjectRenderer;
 import dev.portolan.api.patch.ApplyResult;
 import dev.portolan.api.patch.FieldManager;
 import dev.portolan.api.patch.ServerSideApply;
+import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.protocol.FailureStatus;
+import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.StoredObject;
 

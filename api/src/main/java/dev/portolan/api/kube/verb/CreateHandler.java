@@ -2,10 +2,11 @@ package dev.portolan.api.kube.verb;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.kube.protocol.ApiErrors;
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.ApiResponse;
+import dev.portolan.api.body.RequestBodyParser;
 import dev.portolan.api.kube.table.ObjectRenderer;
+import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.schema.VersionConversion;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;

@@ -3,14 +3,13 @@ package dev.portolan.api.kube.verb;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.access.WriteAuthorizer;
-import dev.portolan.api.kube.protocol.ApiErrors;
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.ApiResponse;
-import dev.portolan.api.kube.protocol.ResponseJson;
-import dev.portolan.api.kube.protocol.ResponseWarnings;
-import dev.portolan.api.kube.query.ListPage;
 import dev.portolan.api.kube.table.ObjectRenderer;
-import dev.portolan.api.kubefed.sync.KubeFedAdmission;
+import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.protocol.ResponseJson;
+import dev.portolan.api.protocol.ResponseWarnings;
+import dev.portolan.api.query.ListPage;
 import dev.portolan.api.schema.StoredCrd;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -37,7 +36,7 @@ final class DeleteHandler {
     private final ReadHandler readHandler;
     private final WriteAuthorizer authorizer;
     private final DynamicAdmissionStage dynamicAdmission;
-    private final KubeFedAdmission kubeFed;
+    private final TranslationAdmission translation;
     private final ProtectedDataWarnings protectedData;
     private final boolean collectsGarbage;
     private final InstantSource clock;
@@ -48,7 +47,7 @@ final class DeleteHandler {
             ReadHandler readHandler,
             WriteAuthorizer authorizer,
             DynamicAdmissionStage dynamicAdmission,
-            KubeFedAdmission kubeFed,
+            TranslationAdmission translation,
             ProtectedDataWarnings protectedData,
             boolean collectsGarbage,
             InstantSource clock) {
@@ -57,7 +56,7 @@ final class DeleteHandler {
         this.readHandler = readHandler;
         this.authorizer = authorizer;
         this.dynamicAdmission = dynamicAdmission;
-        this.kubeFed = kubeFed;
+        this.translation = translation;
         this.protectedData = protectedData;
         this.collectsGarbage = collectsGarbage;
         this.clock = clock;
@@ -137,7 +136,8 @@ final class DeleteHandler {
             authorizer.authorizeDelete(resourceRequest.request().caller(), current);
             options.checkPreconditions(current);
             dynamicAdmission.admitDelete(resourceRequest, current, options);
-            kubeFed.admitDelete(resourceRequest.request().caller(), key.type(), current.content());
+            translation.admitDelete(
+                    resourceRequest.request().caller(), key.type(), current.content());
             List<String> warnings = protectedData.forDeletionOf(key);
             Optional<Deletion> deletion = tryDelete(current, options);
             if (deletion.isPresent()) {

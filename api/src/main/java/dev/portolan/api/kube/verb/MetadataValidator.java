@@ -2,7 +2,7 @@ package dev.portolan.api.kube.verb;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.api.kube.protocol.StatusCause;
+import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.schema.SchemaValidator;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.resource.LabelSyntax;

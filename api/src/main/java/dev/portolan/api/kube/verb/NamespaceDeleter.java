@@ -1,6 +1,6 @@
 package dev.portolan.api.kube.verb;
 
-import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;

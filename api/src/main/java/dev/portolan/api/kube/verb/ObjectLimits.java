@@ -2,7 +2,7 @@ package dev.portolan.api.kube.verb;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.model.patch.JsonTreeLimits;
 
 import java.util.Optional;

@@ -2,14 +2,14 @@ package dev.portolan.api.kube.verb;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.admission.AdmissionCheck;
 import dev.portolan.api.defaults.KindDefaults;
-import dev.portolan.api.kube.protocol.ApiErrors;
-import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.StatusCause;
+import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.schema.SchemaValidator;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.schema.ValidationReport;
+import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.api.validation.KindValidator;
 import dev.portolan.model.resource.Document;
 

@@ -3,9 +3,9 @@ package dev.portolan.api.kube.verb;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.access.RbacAuthorizer;
-import dev.portolan.api.admission.AdmissionCheck;
-import dev.portolan.api.kubefed.KubeFedNames;
+import dev.portolan.api.schema.KubeFedNames;
 import dev.portolan.api.schema.ServedKind;
+import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.override.OverrideTarget;
 import dev.portolan.model.policy.OverrideRule;
 import dev.portolan.model.policy.PlacementPolicy;
@@ -57,7 +57,7 @@ final class OverrideAdmission {
     /**
      * Checks a write, and returns warnings for the client.
      *
-     * @throws dev.portolan.api.kube.protocol.ApiException 422 that names rule and member
+     * @throws dev.portolan.api.protocol.ApiException 422 that names rule and member
      */
     List<String> check(ResourceRequest request, Document object, Optional<Document> old) {
         ResourceType type = request.kind().type();

@@ -1,7 +1,7 @@
 package dev.portolan.api.kube.verb;
 
 import dev.portolan.api.access.RbacAuthorizer;
-import dev.portolan.api.admission.AdmissionCheck;
+import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.cluster.MemberCluster;

@@ -1,8 +1,8 @@
 package dev.portolan.api.kube.verb;
 
-import dev.portolan.api.kube.protocol.ApiErrors;
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.StatusCause;
+import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.cluster.MemberCluster;

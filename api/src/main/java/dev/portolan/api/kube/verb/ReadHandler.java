@@ -1,14 +1,14 @@
 package dev.portolan.api.kube.verb;
 
-import dev.portolan.api.kube.protocol.ApiErrors;
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.ApiResponse;
-import dev.portolan.api.kube.query.ContinueToken;
-import dev.portolan.api.kube.query.ListPage;
-import dev.portolan.api.kube.query.ListSelector;
-import dev.portolan.api.kube.query.ResourceVersionOptions;
 import dev.portolan.api.kube.table.ObjectRenderer;
+import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.query.ContinueToken;
+import dev.portolan.api.query.ListPage;
+import dev.portolan.api.query.ListSelector;
+import dev.portolan.api.query.ResourceVersionOptions;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceList;
 import dev.portolan.model.resource.ResourceStore;

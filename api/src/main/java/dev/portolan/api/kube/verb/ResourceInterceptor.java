@@ -1,6 +1,6 @@
 package dev.portolan.api.kube.verb;
 
-import dev.portolan.api.kube.protocol.ApiResponse;
+import dev.portolan.api.protocol.ApiResponse;
 
 import java.util.function.Supplier;
 

@@ -1,11 +1,11 @@
 package dev.portolan.api.kube.verb;
 
 import dev.portolan.api.convert.KindConversion;
-import dev.portolan.api.kube.protocol.ApiErrors;
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.query.ListSelector;
 import dev.portolan.api.patch.ApiVersions;
+import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.query.ListSelector;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.resource.Namespace;

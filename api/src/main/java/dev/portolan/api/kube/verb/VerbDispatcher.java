@@ -4,21 +4,17 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.access.RbacAuthorizer;
 import dev.portolan.api.access.WriteAuthorizer;
-import dev.portolan.api.admission.AdmissionCheck;
 import dev.portolan.api.admission.dynamic.DynamicAdmission;
 import dev.portolan.api.admission.match.AdmissionObserver;
-import dev.portolan.api.kube.protocol.ApiErrors;
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.table.ResponseFormat;
-import dev.portolan.api.kubefed.KubeFedNames;
-import dev.portolan.api.kubefed.sync.KubeFedAdmission;
+import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.schema.KindRegistry;
-import dev.portolan.api.schema.ServedKind;
+import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ReadConsistency;
-import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
@@ -36,7 +32,7 @@ import java.util.random.RandomGenerator;
  */
 public final class VerbDispatcher {
     private final RbacAuthorizer rbacAuthorizer;
-    private final KubeFedAdmission kubeFed;
+    private final TranslationAdmission translation;
     private final ReadHandler readHandler;
     private final CreateHandler createHandler;
     private final UpdateHandler updateHandler;
@@ -55,6 +51,7 @@ public final class VerbDispatcher {
             ResourceStore store,
             List<AdmissionCheck> admissionChecks,
             DynamicAdmission dynamicAdmission,
+            TranslationAdmission.Factory translations,
             boolean collectsGarbage,
             InstantSource clock,
             RandomGenerator random) {
@@ -64,9 +61,7 @@ public final class VerbDispatcher {
         this.namespaceDeleter = new NamespaceDeleter(store, access, clock);
         AdmissionCheck.ObjectLister objectLister = listerOf(store);
         var authorizer = new WriteAuthorizer(rbacAuthorizer, objectLister);
-        this.kubeFed =
-                new KubeFedAdmission(
-                        store, dynamicAdmission.kinds(), rbacAuthorizer, this::handleTranslated);
+        this.translation = translations.create(store, dynamicAdmission.kinds(), this::handle);
         AdmissionPipeline pipeline =
                 new AdmissionPipeline(
                         admissionChecks,
@@ -77,7 +72,7 @@ public final class VerbDispatcher {
                                 rbacAuthorizer,
                                 dynamic,
                                 new OverriddenCopyCheck(authorizer, dynamic)),
-                        kubeFed);
+                        translation);
         this.readHandler = new ReadHandler(store, clock);
         this.createHandler =
                 new CreateHandler(
@@ -108,13 +103,16 @@ public final class VerbDispatcher {
                         readHandler,
                         authorizer,
                         dynamic,
-                        kubeFed,
+                        translation,
                         new ProtectedDataWarnings(store),
                         collectsGarbage,
                         clock);
     }
 
-    /** Creates the handlers of a server that has no applied kinds and no metrics. */
+    /**
+     * Creates the handlers of a server that has no applied kinds, no translated kinds and no
+     * metrics.
+     */
     public VerbDispatcher(
             ResourceStore store,
             List<AdmissionCheck> admissionChecks,
@@ -125,6 +123,7 @@ public final class VerbDispatcher {
                 store,
                 admissionChecks,
                 new DynamicAdmission(store, KindRegistry.federation(), AdmissionObserver.NONE),
+                TranslationAdmission.NONE,
                 collectsGarbage,
                 clock,
                 random);
@@ -141,9 +140,9 @@ public final class VerbDispatcher {
         requireKnownSubresource(resourceRequest);
         // Reject an unsupported Accept header before the write, not after it.
         var _ = ResponseFormat.negotiate(resourceRequest.request());
-        if (resourceRequest.namespace().equals(KubeFedNames.SYSTEM_NAMESPACE)
-                && mayCreate(resourceRequest)) {
-            kubeFed.ensureSystemNamespace(resourceRequest.request().caller());
+        if (mayCreate(resourceRequest)) {
+            translation.beforeCreate(
+                    resourceRequest.request().caller(), resourceRequest.namespace());
         }
         return CustomResourceRules.serve(
                 resourceRequest,
@@ -180,10 +179,6 @@ public final class VerbDispatcher {
                 store.list(type, namespace, ReadConsistency.LOCAL).items().stream()
                         .map(StoredObject::content)
                         .toList();
-    }
-
-    private ApiResponse handleTranslated(ServedKind kind, ResourceKey key, ApiRequest request) {
-        return handle(new ResourceRequest(kind, key.namespace(), key.name(), "", request));
     }
 
     private ApiResponse handleCollection(ResourceRequest resourceRequest) {

@@ -1,9 +1,9 @@
 package dev.portolan.api.kube.view;
 
 import dev.portolan.api.flow.RequestCost;
-import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.verb.DryRunResult;
 import dev.portolan.api.kube.verb.ResourceRequest;
+import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.PlacementPreview;

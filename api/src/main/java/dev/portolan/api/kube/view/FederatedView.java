@@ -2,10 +2,10 @@ package dev.portolan.api.kube.view;
 
 import dev.portolan.api.access.RbacAuthorizer;
 import dev.portolan.api.admission.dynamic.DynamicAdmission;
-import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.verb.DynamicAdmissionStage;
 import dev.portolan.api.kube.verb.ResourceInterceptor;
 import dev.portolan.api.kube.verb.ResourceRequest;
+import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.schema.ViewKinds;
 import dev.portolan.model.cluster.MemberException;

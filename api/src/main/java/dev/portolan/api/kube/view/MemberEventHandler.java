@@ -1,12 +1,12 @@
 package dev.portolan.api.kube.view;
 
-import dev.portolan.api.kube.protocol.ApiResponse;
-import dev.portolan.api.kube.query.FieldSelector;
-import dev.portolan.api.kube.query.ListPage;
-import dev.portolan.api.kube.query.ListSelector;
 import dev.portolan.api.kube.table.ObjectRenderer;
 import dev.portolan.api.kube.verb.ReadHandler;
 import dev.portolan.api.kube.verb.ResourceRequest;
+import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.query.FieldSelector;
+import dev.portolan.api.query.ListPage;
+import dev.portolan.api.query.ListSelector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceStore;

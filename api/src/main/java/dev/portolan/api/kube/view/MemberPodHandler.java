@@ -2,11 +2,11 @@ package dev.portolan.api.kube.view;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.kube.protocol.ApiErrors;
-import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.verb.DeleteOptions;
 import dev.portolan.api.kube.verb.DynamicAdmissionStage;
 import dev.portolan.api.kube.verb.ResourceRequest;
+import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.resource.Document;

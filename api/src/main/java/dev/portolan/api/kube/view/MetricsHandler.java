@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.kube.protocol.ApiErrors;
-import dev.portolan.api.kube.protocol.ApiResponse;
-import dev.portolan.api.kube.query.ListPage;
-import dev.portolan.api.kube.query.ListSelector;
 import dev.portolan.api.kube.table.ObjectRenderer;
 import dev.portolan.api.kube.verb.ResourceRequest;
+import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.query.ListPage;
+import dev.portolan.api.query.ListSelector;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;

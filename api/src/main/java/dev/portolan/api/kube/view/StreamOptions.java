@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Ascii;
 import com.google.common.base.Splitter;
 
-import dev.portolan.api.kube.protocol.ApiErrors;
-import dev.portolan.api.kube.protocol.ResponseJson;
+import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.ResponseJson;
 import dev.portolan.model.resource.Json;
 
 import java.util.List;

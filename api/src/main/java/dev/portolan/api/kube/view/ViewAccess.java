@@ -1,9 +1,9 @@
 package dev.portolan.api.kube.view;
 
 import dev.portolan.api.access.RbacAuthorizer;
-import dev.portolan.api.kube.protocol.ApiErrors;
-import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.verb.ResourceRequest;
+import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.cluster.ClusterName;

@@ -1,7 +1,7 @@
 package dev.portolan.api.kube.view;
 
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.FailureStatus;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.FailureStatus;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;

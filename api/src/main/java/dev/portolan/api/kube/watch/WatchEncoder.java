@@ -2,10 +2,10 @@ package dev.portolan.api.kube.watch;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.kube.protocol.FailureStatus;
-import dev.portolan.api.kube.protocol.ResponseJson;
 import dev.portolan.api.kube.table.ObjectRenderer;
 import dev.portolan.api.kube.table.ResponseFormat;
+import dev.portolan.api.protocol.FailureStatus;
+import dev.portolan.api.protocol.ResponseJson;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;

@@ -1,6 +1,6 @@
 package dev.portolan.api.kube.watch;
 
-import dev.portolan.api.kube.query.ListSelector;
+import dev.portolan.api.query.ListSelector;
 import dev.portolan.model.resource.WatchEvent;
 
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package dev.portolan.api.kube.watch;
 
 import dev.portolan.api.convert.KindConversion;
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.table.ObjectRenderer;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;

@@ -1,11 +1,11 @@
 package dev.portolan.api.kube.watch;
 
-import dev.portolan.api.kube.protocol.ApiErrors;
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.FailureStatus;
-import dev.portolan.api.kube.query.ListSelector;
-import dev.portolan.api.kube.query.ResourceVersionOptions;
+import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.FailureStatus;
+import dev.portolan.api.query.ListSelector;
+import dev.portolan.api.query.ResourceVersionOptions;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.resource.Revision;
 

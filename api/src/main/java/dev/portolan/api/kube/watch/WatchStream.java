@@ -1,8 +1,8 @@
 package dev.portolan.api.kube.watch;
 
-import dev.portolan.api.kube.protocol.ApiErrors;
-import dev.portolan.api.kube.protocol.WatchEventSource;
 import dev.portolan.api.kube.table.ObjectRenderer;
+import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.WatchEventSource;
 import dev.portolan.model.resource.ResourceList;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.Revision;

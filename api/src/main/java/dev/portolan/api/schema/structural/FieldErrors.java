@@ -2,7 +2,7 @@ package dev.portolan.api.schema.structural;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.api.kube.protocol.StatusCause;
+import dev.portolan.api.protocol.StatusCause;
 
 import java.util.ArrayList;
 import java.util.List;

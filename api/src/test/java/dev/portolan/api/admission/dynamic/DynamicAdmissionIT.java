@@ -18,8 +18,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.api.ApiTarget;
 import dev.portolan.api.InProcessApi;
 import dev.portolan.api.TestApiServer;
-import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.AuditAnnotations;
+import dev.portolan.api.kube.verb.TranslationAdmission;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.AuditAnnotations;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -194,7 +195,9 @@ final class DynamicAdmissionIT {
                         new byte[0],
                         UserIdentity.GARBAGE_COLLECTOR);
 
-        var _ = InProcessApi.over(server.store(), Instant.EPOCH, false).handle(request);
+        var _ =
+                InProcessApi.over(server.store(), Instant.EPOCH, false, TranslationAdmission.NONE)
+                        .handle(request);
 
         assertThat(admin.get(pathOf(DEFAULT.configMap("a"))).code()).isEqualTo(404);
     }
@@ -341,7 +344,13 @@ final class DynamicAdmissionIT {
 
         AuditAnnotations.sendTo(
                 annotations::put,
-                () -> InProcessApi.over(server.store(), Instant.EPOCH, false).handle(request));
+                () ->
+                        InProcessApi.over(
+                                        server.store(),
+                                        Instant.EPOCH,
+                                        false,
+                                        TranslationAdmission.NONE)
+                                .handle(request));
 
         assertThat(annotations)
                 .containsEntry("default-a/data", "1")

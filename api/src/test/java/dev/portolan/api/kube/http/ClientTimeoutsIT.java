@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.api.audit.RequestAudit;
 import dev.portolan.api.flow.ClientConnection;
-import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.listener.HttpsListener;
 import dev.portolan.api.listener.ServingEndpoint;
+import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.UserIdentity;
 

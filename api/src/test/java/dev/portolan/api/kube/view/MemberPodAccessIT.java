@@ -7,7 +7,7 @@ import static dev.portolan.api.kube.view.ViewFixture.PODS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.api.kube.protocol.ApiResponse;
+import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.resource.ResourceKey;
 

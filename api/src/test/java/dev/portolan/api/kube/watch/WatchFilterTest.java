@@ -2,9 +2,9 @@ package dev.portolan.api.kube.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.api.kube.query.FieldSelector;
-import dev.portolan.api.kube.query.LabelSelectorParser;
-import dev.portolan.api.kube.query.ListSelector;
+import dev.portolan.api.query.FieldSelector;
+import dev.portolan.api.query.LabelSelectorParser;
+import dev.portolan.api.query.ListSelector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;

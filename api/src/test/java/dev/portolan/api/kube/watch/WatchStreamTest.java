@@ -3,9 +3,9 @@ package dev.portolan.api.kube.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.api.SystemObjectInitializer;
-import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.ApiResponse;
-import dev.portolan.api.kube.protocol.WatchEventSource;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.protocol.WatchEventSource;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.security.UserIdentity;

@@ -1,8 +1,0 @@
-/**
- * The HTTP-level types of the Kubernetes API: requests, responses, paths, media types and Status
- * errors.
- */
-@NullMarked
-package dev.portolan.api.kube.protocol;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * The options of get, list and watch requests: selectors, pagination and resourceVersion semantics.
- */
-@NullMarked
-package dev.portolan.api.kube.query;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,26 @@
+package dev.portolan.api.protocol;
+
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+/**
+ * The way from the request that the current thread handles to the annotations of its audit event.
+ */
+public final class AuditAnnotations {
+    private static final ScopedValue<BiConsumer<String, String>> CURRENT =
+            ScopedValue.newInstance();
+
+    private AuditAnnotations() {}
+
+    /** Handles a request, and passes the key and value of each annotation to {@code event}. */
+    public static <T> T sendTo(BiConsumer<String, String> event, Supplier<T> handler) {
+        return ScopedValue.where(CURRENT, event).call(handler::get);
+    }
+
+    /** Annotates the current request, if it is audited. The first value of a key stays. */
+    public static void add(String key, String value) {
+        if (CURRENT.isBound()) {
+            CURRENT.get().accept(key, value);
+        }
+    }
+}

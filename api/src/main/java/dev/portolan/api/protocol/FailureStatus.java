@@ -1,0 +1,110 @@
+package dev.portolan.api.protocol;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import java.util.List;
+import java.util.OptionalInt;
+
+/**
+ * A Kubernetes {@code Status} that reports a failed request. The message and the list of causes are
+ * limited in length.
+ *
+ * @param code the HTTP status code
+ * @param reason a machine-readable reason, such as {@code NotFound}
+ * @param message a human-readable description
+ * @param retryAfterSeconds the delay before the client should retry
+ */
+public record FailureStatus(
+        int code,
+        String reason,
+        String message,
+        Subject subject,
+        List<StatusCause> causes,
+        OptionalInt retryAfterSeconds) {
+    /**
+     * The object that the failure concerns. As in Kubernetes, {@code kind} holds the plural
+     * resource name, except in validation errors.
+     */
+    public record Subject(String group, String kind, String name) {
+        public static final Subject NONE = new Subject("", "", "");
+    }
+
+    private static final int MAX_CAUSES = 100;
+    private static final int MAX_MESSAGE_LENGTH = 32 * 1024;
+
+    public FailureStatus {
+        message = abbreviate(message, MAX_MESSAGE_LENGTH);
+        causes = causes.stream().limit(MAX_CAUSES).toList();
+    }
+
+    /**
+     * Shortens a text by removing its middle, because messages quote the input first and explain
+     * last.
+     */
+    public static String abbreviate(String text, int maxLength) {
+        int half = (maxLength - 3) / 2;
+        return text.length() <= maxLength
+                ? text
+                : text.substring(0, half) + "..." + text.substring(text.length() - half);
+    }
+
+    public FailureStatus(int code, String reason, String message) {
+        this(code, reason, message, Subject.NONE, List.of(), OptionalInt.empty());
+    }
+
+    public FailureStatus withSubject(Subject newSubject) {
+        return new FailureStatus(code, reason, message, newSubject, causes, retryAfterSeconds);
+    }
+
+    public FailureStatus withCauses(List<StatusCause> newCauses) {
+        return new FailureStatus(code, reason, message, subject, newCauses, retryAfterSeconds);
+    }
+
+    public FailureStatus withRetryAfter(int seconds) {
+        return new FailureStatus(code, reason, message, subject, causes, OptionalInt.of(seconds));
+    }
+
+    public ObjectNode toJson() {
+        ObjectNode status = ResponseJson.newTypedObject("v1", "Status");
+        status.put("status", "Failure");
+        status.put("message", message);
+        status.put("reason", reason);
+        ObjectNode details = ResponseJson.newObject();
+        putUnlessEmpty(details, "name", subject.name());
+        putUnlessEmpty(details, "group", subject.group());
+        putUnlessEmpty(details, "kind", subject.kind());
+        if (!causes.isEmpty()) {
+            ArrayNode list = details.putArray("causes");
+            for (StatusCause cause : causes) {
+                list.addObject()
+                        .put("reason", cause.reason())
+                        .put("message", cause.message())
+                        .put("field", cause.field());
+            }
+        }
+        retryAfterSeconds.ifPresent(seconds -> details.put("retryAfterSeconds", seconds));
+        // kubectl debug crashes on a 404 without details.
+        if (!details.isEmpty() || code == 404) {
+            status.set("details", details);
+        }
+        status.put("code", code);
+        return status;
+    }
+
+    /** Returns the HTTP response, with a {@code Retry-After} header if a delay is set. */
+    public ApiResponse.Buffered toResponse() {
+        ApiResponse.Buffered response = ApiResponse.json(code, toJson());
+        return retryAfterSeconds.isPresent()
+                ? response.withHeader(
+                        new ApiResponse.Header(
+                                "Retry-After", Integer.toString(retryAfterSeconds.getAsInt())))
+                : response;
+    }
+
+    private static void putUnlessEmpty(ObjectNode node, String field, String value) {
+        if (!value.isEmpty()) {
+            node.put(field, value);
+        }
+    }
+}

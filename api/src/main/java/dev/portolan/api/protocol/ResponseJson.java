@@ -1,0 +1,60 @@
+package dev.portolan.api.protocol;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoredObject;
+
+/** Builders for the JSON trees of responses. Stored objects are rendered as shallow copies. */
+public final class ResponseJson {
+    private ResponseJson() {}
+
+    /**
+     * Returns the object with its resourceVersion. Only the root and {@code metadata} are copied;
+     * do not modify deeper nodes.
+     */
+    public static ObjectNode render(StoredObject object) {
+        return renderAt(object, object.revision());
+    }
+
+    /** Like {@link #render}, but with the given resourceVersion, such as that of a deletion. */
+    public static ObjectNode renderAt(StoredObject object, Revision revision) {
+        ObjectNode root = newObject();
+        root.setAll((ObjectNode) object.content().node());
+        ObjectNode metadata = newObject();
+        if (root.get("metadata") instanceof ObjectNode stored) {
+            metadata.setAll(stored);
+        }
+        // An object created in a dry run has no revision.
+        if (revision.isAfter(Revision.ZERO)) {
+            metadata.put("resourceVersion", revision.toString());
+        }
+        root.set("metadata", metadata);
+        return root;
+    }
+
+    public static ObjectNode newObject() {
+        return Json.mapper().createObjectNode();
+    }
+
+    /** Returns a new object with {@code kind}, {@code apiVersion} and empty {@code metadata}. */
+    public static ObjectNode newTypedObject(String apiVersion, String kind) {
+        ObjectNode root = newObject();
+        root.put("kind", kind);
+        root.put("apiVersion", apiVersion);
+        root.putObject("metadata");
+        return root;
+    }
+
+    /** Serializes a tree as UTF-8 JSON. */
+    public static byte[] toBytes(JsonNode node) {
+        try {
+            return Json.mapper().writeValueAsBytes(node);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("cannot serialize the response as JSON", e);
+        }
+    }
+}

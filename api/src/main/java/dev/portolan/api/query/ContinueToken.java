@@ -1,0 +1,65 @@
+package dev.portolan.api.query;
+
+import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.Revision;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+
+/**
+ * The {@code continue} token of a paginated list, opaque to clients.
+ *
+ * @param revision the revision at which all pages are read
+ * @param namespace the namespace of the last object sent
+ * @param name the name of the last object sent
+ */
+public record ContinueToken(Revision revision, Namespace namespace, String name) {
+    private static final String FORMAT_VERSION = "1";
+
+    public static ContinueToken after(ResourceKey last, Revision revision) {
+        return new ContinueToken(revision, last.namespace(), last.name());
+    }
+
+    /**
+     * Decodes a token.
+     *
+     * @throws ApiException 400 if it is malformed
+     */
+    public static ContinueToken parse(String text) {
+        try {
+            String[] parts =
+                    new String(Base64.getUrlDecoder().decode(text), StandardCharsets.UTF_8)
+                            .split("/", -1);
+            if (parts.length == 4 && parts[0].equals(FORMAT_VERSION)) {
+                return new ContinueToken(
+                        Revision.parse(parts[1]), Namespace.of(parts[2]), parts[3]);
+            }
+        } catch (IllegalArgumentException e) {
+            throw invalidToken();
+        }
+        throw invalidToken();
+    }
+
+    /** Returns true if the key belongs to a later page. */
+    public boolean isBefore(ResourceKey key) {
+        int byNamespace = namespace.compareTo(key.namespace());
+        return byNamespace < 0 || (byNamespace == 0 && name.compareTo(key.name()) < 0);
+    }
+
+    @Override
+    public String toString() {
+        String plain =
+                String.join("/", FORMAT_VERSION, revision.toString(), namespace.name(), name);
+        return Base64.getUrlEncoder()
+                .withoutPadding()
+                .encodeToString(plain.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static ApiException invalidToken() {
+        return ApiErrors.badRequest(
+                "continue key is not valid: pass metadata.continue of the previous page unchanged");
+    }
+}

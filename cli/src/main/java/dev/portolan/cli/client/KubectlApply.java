@@ -1,0 +1,100 @@
+package dev.portolan.cli.client;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MappingIterator;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+
+import dev.portolan.model.resource.Document;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Creates or merge-patches manifests, with the annotation that lets {@code kubectl apply} take them
+ * over. Fields that a manifest no longer has are not removed. Not thread-safe.
+ */
+public final class KubectlApply {
+    private static final YAMLMapper YAML = new YAMLMapper();
+    private static final String QUERY =
+            "?fieldManager=kubectl-client-side-apply&fieldValidation=Strict";
+    private static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
+
+    private final ControlClient client;
+    private final Map<String, JsonNode> resourcesByKind = new HashMap<>();
+
+    public KubectlApply(ControlClient client) {
+        this.client = client;
+    }
+
+    /**
+     * Parses the YAML documents of a file, and skips empty ones. Errors begin with {@code where}.
+     */
+    public static List<Document> read(String where, String yaml) {
+        List<Document> objects = new ArrayList<>();
+        try (MappingIterator<JsonNode> documents =
+                YAML.readerFor(JsonNode.class).readValues(yaml)) {
+            while (documents.hasNext()) {
+                JsonNode node = documents.next();
+                if (node instanceof ObjectNode object) {
+                    objects.add(Document.wrap(object));
+                } else if (!node.isNull() && !node.isMissingNode()) {
+                    throw new ClientException(
+                            where + ": a manifest must be a mapping, not " + node.getNodeType());
+                }
+            }
+        } catch (JsonProcessingException e) {
+            throw new ClientException(where + ": " + e.getOriginalMessage() + at(e));
+        } catch (IOException e) {
+            throw new ClientException("cannot read " + where, e);
+        }
+        return objects;
+    }
+
+    /**
+     * Applies one manifest, and returns the server's warnings.
+     *
+     * @throws ClientException with the server's message if it refuses the object
+     */
+    public List<String> apply(Document manifest) {
+        if (manifest.apiVersion().isEmpty()
+                || manifest.kind().isEmpty()
+                || manifest.name().isEmpty()) {
+            throw new ClientException("a manifest needs apiVersion, kind and metadata.name");
+        }
+        String root =
+                (manifest.apiVersion().contains("/") ? "/apis/" : "/api/") + manifest.apiVersion();
+        JsonNode resource =
+                resourcesByKind.computeIfAbsent(
+                        root + " " + manifest.kind(), _ -> discover(root, manifest));
+        String namespace = manifest.namespace().isNone() ? "default" : manifest.namespace().name();
+        String scope = resource.path("namespaced").asBoolean() ? "/namespaces/" + namespace : "";
+        String plural = resource.path("name").asText();
+        Document annotated =
+                manifest.edit(object ->
+                        object.withObject("/metadata/annotations")
+                                .put(LAST_APPLIED, manifest.toJson() + "\n"));
+        var answer = client.upsert("PATCH", root + scope + "/" + plural, annotated, QUERY);
+        return ControlClient.require(answer, plural + "/" + manifest.name()).warnings();
+    }
+
+    private JsonNode discover(String root, Document manifest) {
+        for (JsonNode resource : client.find(root).orElse(Document.empty()).items("resources")) {
+            if (resource.path("kind").asText().equals(manifest.kind())
+                    && !resource.path("name").asText().contains("/")) {
+                return resource;
+            }
+        }
+        throw new ClientException(
+                "no matches for kind \"%s\" in version \"%s\""
+                        .formatted(manifest.kind(), manifest.apiVersion()));
+    }
+
+    private static String at(JsonProcessingException e) {
+        return e.getLocation() == null ? "" : " at line " + e.getLocation().getLineNr();
+    }
+}

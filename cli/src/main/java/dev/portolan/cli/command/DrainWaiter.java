@@ -1,0 +1,160 @@
+package dev.portolan.cli.command;
+
+import dev.portolan.cli.client.ConditionPoller;
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.client.PlacementClient;
+import dev.portolan.cli.report.DecisionDetails;
+import dev.portolan.cli.report.ExplainReport;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceType;
+
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A poller that waits until a drained cluster runs no workloads, and reports the workloads that
+ * cannot move.
+ */
+final class DrainWaiter {
+    private static final ConditionPoller POLLER = new ConditionPoller(Duration.ofMillis(500));
+
+    private final String cluster;
+    private final int timeoutSeconds;
+
+    /** The placements that the last poll found on the cluster. */
+    private List<Placement> remaining = List.of();
+
+    DrainWaiter(String cluster, int timeoutSeconds) {
+        this.cluster = cluster;
+        this.timeoutSeconds = timeoutSeconds;
+    }
+
+    /**
+     * Waits and prints progress. The result is FAILURE if no remaining workload can move, and
+     * UNFINISHED after the timeout.
+     */
+    ExitCode await(ControlClient control, PlacementClient placementClient, PrintWriter out)
+            throws InterruptedException {
+        Optional<String> end =
+                POLLER.await(
+                        Duration.ofSeconds(timeoutSeconds),
+                        () -> poll(control, placementClient, out));
+        out.println(end.orElseGet(this::timeoutMessage));
+        out.flush();
+        return end.isEmpty()
+                ? ExitCode.UNFINISHED
+                : remaining.isEmpty() ? ExitCode.SUCCESS : ExitCode.FAILURE;
+    }
+
+    /** A workload that has not left the cluster. */
+    record Remaining(String namespace, String workload) {}
+
+    List<Remaining> remaining() {
+        return remaining.stream()
+                .map(placement ->
+                        new Remaining(
+                                placement.namespace().name(), placement.workload().toString()))
+                .toList();
+    }
+
+    /** Returns the final message, or empty while workloads can still move. */
+    private Optional<String> poll(
+            ControlClient control, PlacementClient placementClient, PrintWriter out)
+            throws InterruptedException {
+        int previousCount = remaining.size();
+        remaining = remainingPlacements(control);
+        if (remaining.isEmpty()) {
+            return Optional.of(cluster + " is empty");
+        }
+        if (remaining.size() != previousCount) {
+            out.println("  placements remaining on " + cluster + ": " + remaining.size());
+            out.flush();
+            return Optional.empty();
+        }
+        List<List<String>> blocked = blockedRows(placementClient);
+        return blocked.size() == remaining.size()
+                ? Optional.of("these workloads cannot leave " + cluster + ":\n" + table(blocked))
+                : Optional.empty();
+    }
+
+    private String timeoutMessage() {
+        List<List<String>> rows =
+                remaining.stream()
+                        .map(placement -> row(placement, waitingReason(placement)))
+                        .toList();
+        return "timed out after %d s; workloads remain on %s:\n%s\nthe drain continues; to follow it, run the same command again"
+                .formatted(timeoutSeconds, cluster, table(rows));
+    }
+
+    private String waitingReason(Placement placement) {
+        return isAssigned(placement)
+                ? placement.status().reason()
+                : "assigned elsewhere, but " + cluster + " has not reported that its pods are gone";
+    }
+
+    /** Returns a row for each placement that a new decision would leave on the cluster. */
+    private List<List<String>> blockedRows(PlacementClient placementClient)
+            throws InterruptedException {
+        List<List<String>> rows = new ArrayList<>();
+        for (Placement placement : remaining) {
+            DecisionDetails decision = DecisionDetails.dryRun(placementClient, placement);
+            if (decision.clusters().stream()
+                    .anyMatch(share -> share.cluster().value().equals(cluster))) {
+                rows.add(row(placement, blockingReason(decision)));
+            }
+        }
+        return rows;
+    }
+
+    /**
+     * Returns the reason why another cluster was rejected. Cluster affinity is the least
+     * informative reason, so any other is preferred.
+     */
+    private static String blockingReason(DecisionDetails decision) {
+        return decision.verdicts().stream()
+                .filter(verdict -> !verdict.refusedBy().isEmpty())
+                .sorted(Comparator.comparing(verdict -> verdict.refusedBy().equals("affinity")))
+                .map(PlacementVerdict::reason)
+                .findFirst()
+                .orElse("no better placement was found");
+    }
+
+    /** Returns the placements that are assigned to the cluster or still run there. */
+    private List<Placement> remainingPlacements(ControlClient control) {
+        return control
+                .list(ControlClient.path(ResourceType.PLACEMENTS, "v1alpha1", Namespace.NONE, ""))
+                .stream()
+                .map(Placement::read)
+                .filter(placement -> placement.spec().request().pods() > 0)
+                .filter(this::usesCluster)
+                .toList();
+    }
+
+    private boolean usesCluster(Placement placement) {
+        return isAssigned(placement)
+                || placement.status().clusters().stream()
+                        .filter(status -> status.cluster().value().equals(cluster))
+                        .anyMatch(status -> status.observed().pods() > 0);
+    }
+
+    private boolean isAssigned(Placement placement) {
+        return placement.spec().clusters().stream()
+                .anyMatch(share -> share.cluster().value().equals(cluster));
+    }
+
+    private static List<String> row(Placement placement, String reason) {
+        return List.of(placement.namespace().name(), placement.workload().toString(), reason);
+    }
+
+    private static String table(List<List<String>> placements) {
+        List<List<String>> rows = new ArrayList<>(placements);
+        rows.addFirst(List.of("NAMESPACE", "WORKLOAD", "WHY"));
+        return ExplainReport.table(rows).stripTrailing();
+    }
+}

@@ -1,0 +1,163 @@
+package dev.portolan.cli.command;
+
+import dev.portolan.cli.client.ClientException;
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.client.PlacementClient;
+import dev.portolan.cli.client.UserKubeconfig;
+import dev.portolan.cli.report.DecisionDetails;
+import dev.portolan.cli.report.ExplainReport;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Revision;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+
+/** {@code portolan explain KIND/NAME}: explains the scheduler's decision for a workload. */
+@Command(
+        name = "explain",
+        description =
+                "Shows where a workload is placed, with each cluster's scores or the reason it was"
+                        + " rejected.")
+public final class ExplainCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+
+    @Mixin private ScoreDetailsOption scores;
+    @Mixin private OutputOptions output;
+
+    @Mixin private WorkloadArgument workload;
+
+    @Mixin private ControlAccessOptions server;
+
+    @Option(
+            names = "--revision",
+            paramLabel = "REVISION",
+            description =
+                    "Explains the decision in effect at this revision (default: the current one). A"
+                            + " decision takes effect after the revision that it is based on.")
+    private long revision;
+
+    /**
+     * The result of the command.
+     *
+     * @param original the decision as it was made, with every cluster's scores
+     * @param current the decision that the scheduler would make now
+     */
+    record Explanation(
+            Placement.Spec spec,
+            Placement.Status status,
+            Optional<DecisionDetails> original,
+            Optional<DecisionDetails> current) {}
+
+    @Override
+    public Integer call() throws InterruptedException {
+        String kind = workload.kind();
+        UserKubeconfig config = server.kubeconfig();
+        try (ControlClient client = new ControlClient(config)) {
+            Placement placement =
+                    findPlacement(client, workload.namespace(config), kind, workload.name());
+            Explanation found = explain(config, placement);
+            output.print(
+                    found,
+                    ExplainReport.of(placement, found.original(), found.current(), scores.table()));
+            return 0;
+        }
+    }
+
+    private Placement findPlacement(
+            ControlClient client, Namespace workloadNamespace, String kind, String name) {
+        String placementName = name + "-" + kind.toLowerCase(Locale.ROOT);
+        if (revision == 0) {
+            return client.find(
+                            ControlClient.path(
+                                    ResourceType.PLACEMENTS,
+                                    "v1alpha1",
+                                    workloadNamespace,
+                                    placementName))
+                    .map(Placement::read)
+                    .orElseThrow(
+                            () -> new ClientException(notFoundMessage(client, workloadNamespace)));
+        }
+        String pathAtRevision =
+                ControlClient.path(ResourceType.PLACEMENTS, "v1alpha1", workloadNamespace, "")
+                        + "?resourceVersionMatch=Exact&resourceVersion="
+                        + revision;
+        return client.list(pathAtRevision).stream()
+                .filter(document -> document.name().equals(placementName))
+                .findFirst()
+                .map(Placement::read)
+                .orElseThrow(() ->
+                        new ClientException(workload + " was not placed at revision " + revision));
+    }
+
+    /**
+     * Fetches the decisions. If the gRPC API cannot supply every cluster's scores, falls back to
+     * those stored in the Placement.
+     */
+    private Explanation explain(UserKubeconfig config, Placement placement)
+            throws InterruptedException {
+        try (PlacementClient client = new PlacementClient(config, server.grpcPort())) {
+            Optional<DecisionDetails> original =
+                    DecisionDetails.fetchOriginal(client, placement, new Revision(revision));
+            if (original.isEmpty()) {
+                printPartialReportNote(
+                        "the retained history no longer includes revision "
+                                + placement.spec().basedOn());
+            }
+            Optional<DecisionDetails> current =
+                    revision == 0
+                            ? Optional.of(DecisionDetails.dryRun(client, placement))
+                            : Optional.empty();
+            return new Explanation(placement.spec(), placement.status(), original, current);
+        } catch (ClientException e) {
+            printPartialReportNote(e.getMessage());
+            return new Explanation(
+                    placement.spec(), placement.status(), Optional.empty(), Optional.empty());
+        }
+    }
+
+    private void printPartialReportNote(@Nullable String cause) {
+        spec.commandLine()
+                .getErr()
+                .println("note: only the top-ranked clusters are shown: " + cause);
+    }
+
+    private String notFoundMessage(ControlClient client, Namespace workloadNamespace) {
+        List<Document> placements =
+                client.list(
+                        ControlClient.path(
+                                ResourceType.PLACEMENTS, "v1alpha1", workloadNamespace, ""));
+        String hint =
+                placements.isEmpty()
+                        ? "this namespace has no placements"
+                        : "placed workloads: "
+                                + String.join(
+                                        ", ",
+                                        placements.stream()
+                                                .map(ExplainCommand::workloadName)
+                                                .toList());
+        return workload
+                + " has no placement in namespace "
+                + workloadNamespace
+                + ": it does not exist or no policy selects it; "
+                + hint;
+    }
+
+    private static String workloadName(Document placement) {
+        return placement.text("spec", "workload", "kind").toLowerCase(Locale.ROOT)
+                + "/"
+                + placement.text("spec", "workload", "name");
+    }
+}

@@ -1,0 +1,191 @@
+package dev.portolan.cli.command;
+
+import dev.portolan.cli.report.ExplainReport;
+import dev.portolan.model.cluster.LatencySample;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.NodeShape;
+import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.resource.Condition;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/**
+ * The output of {@code portolan status}. The component names are the fields of its JSON format.
+ *
+ * @param control a one-line summary of the control cluster
+ * @param problems one line for each member and placement that needs attention
+ */
+record FederationStatus(
+        String control,
+        List<MemberRow> members,
+        int placements,
+        int healthyPlacements,
+        int importedServices,
+        List<String> problems) {
+    static final String NO_MEMBERS =
+            "The federation has no members. Add one: portolan join NAME --member-kubeconfig FILE";
+
+    private static final int MAX_PROBLEMS_SHOWN = 10;
+
+    /**
+     * One row of the member table.
+     *
+     * @param nearest the other member with the shortest measured round-trip time
+     */
+    record MemberRow(
+            String name,
+            String state,
+            String mode,
+            String agent,
+            String region,
+            String version,
+            int nodes,
+            int readyReplicas,
+            int replicas,
+            String nearest) {
+        List<String> cells() {
+            return List.of(
+                    name,
+                    state,
+                    mode,
+                    agent,
+                    region,
+                    version,
+                    Integer.toString(nodes),
+                    readyReplicas + "/" + replicas,
+                    nearest);
+        }
+    }
+
+    static FederationStatus of(
+            String control,
+            List<MemberCluster> members,
+            List<Placement> placements,
+            int importedServices) {
+        List<String> unhealthy =
+                placements.stream()
+                        .flatMap(placement ->
+                                failedConditions(
+                                                placement.namespace() + "/" + placement.name(),
+                                                placement.status().conditions())
+                                        .limit(1))
+                        .toList();
+        Stream<String> memberProblems =
+                members.stream()
+                        .flatMap(member ->
+                                failedConditions(
+                                        member.name().value(),
+                                        member.status().conditions().stream()
+                                                .filter(condition ->
+                                                        member.isReady()
+                                                                || !condition
+                                                                        .type()
+                                                                        .equals(
+                                                                                MemberCluster
+                                                                                        .AGENT_READY))
+                                                .toList()));
+        return new FederationStatus(
+                control,
+                members.stream().map(member -> row(member, placements)).toList(),
+                placements.size(),
+                placements.size() - unhealthy.size(),
+                importedServices,
+                Stream.concat(memberProblems, unhealthy.stream()).toList());
+    }
+
+    String text() {
+        List<List<String>> rows = new ArrayList<>(members.stream().map(MemberRow::cells).toList());
+        rows.addFirst(
+                List.of(
+                        "MEMBER",
+                        "STATE",
+                        "MODE",
+                        "AGENT",
+                        "REGION",
+                        "VERSION",
+                        "NODES",
+                        "REPLICAS",
+                        "NEAREST"));
+        StringBuilder text = new StringBuilder("Control cluster: " + control + "\n\n");
+        text.append(members.isEmpty() ? NO_MEMBERS + "\n" : ExplainReport.table(rows));
+        text.append(
+                "\nPlacements: %d of %d healthy. Services in clusterset.local: %d.\n"
+                        .formatted(healthyPlacements, placements, importedServices));
+        if (!problems.isEmpty()) {
+            text.append("\nProblems:\n");
+            problems.stream()
+                    .limit(MAX_PROBLEMS_SHOWN)
+                    .forEach(problem -> text.append("  ").append(problem).append('\n'));
+        }
+        if (problems.size() > MAX_PROBLEMS_SHOWN) {
+            text.append(
+                    "  and %d more; -o json lists all\n"
+                            .formatted(problems.size() - MAX_PROBLEMS_SHOWN));
+        }
+        return text.toString();
+    }
+
+    private static Stream<String> failedConditions(String subject, List<Condition> conditions) {
+        return conditions.stream()
+                .filter(condition -> !condition.isTrue())
+                .map(condition ->
+                        "%s: %s=%s: %s"
+                                .formatted(
+                                        subject,
+                                        condition.type(),
+                                        condition.status(),
+                                        condition.message()));
+    }
+
+    private static MemberRow row(MemberCluster member, List<Placement> placements) {
+        List<Placement> workloads =
+                placements.stream()
+                        .filter(placement -> placement.spec().request().pods() > 0)
+                        .toList();
+        int assigned =
+                workloads.stream()
+                        .flatMap(placement -> placement.spec().clusters().stream())
+                        .filter(share -> share.cluster().equals(member.name()))
+                        .mapToInt(ClusterReplicas::replicas)
+                        .sum();
+        int ready =
+                workloads.stream()
+                        .flatMap(placement -> placement.status().clusters().stream())
+                        .filter(status -> status.cluster().equals(member.name()))
+                        .mapToInt(Placement.ClusterStatus::ready)
+                        .sum();
+        String nearest =
+                member.status().latency().stream()
+                        .filter(sample ->
+                                member.isAgentReady()
+                                        && !member.status().unreachable().contains(sample.to()))
+                        .min(Comparator.comparingDouble(LatencySample::p50Millis))
+                        .map(sample ->
+                                String.format(
+                                        Locale.ROOT, "%s %.1f ms", sample.to(), sample.p50Millis()))
+                        .orElse("-");
+        return new MemberRow(
+                member.name().value(),
+                state(member, MemberCluster.READY) + (member.isDrained() ? ",Drained" : ""),
+                member.spec().mode().name(),
+                state(member, MemberCluster.AGENT_READY),
+                member.spec().region(),
+                member.status().kubernetesVersion(),
+                member.status().nodeShapes().stream().mapToInt(NodeShape::count).sum(),
+                ready,
+                assigned,
+                nearest);
+    }
+
+    private static String state(MemberCluster member, String type) {
+        return member.condition(type)
+                .filter(condition -> !condition.status().equals("Unknown"))
+                .map(condition -> condition.isTrue() ? "Ready" : condition.reason())
+                .orElse("Unknown");
+    }
+}

@@ -1,0 +1,67 @@
+package dev.portolan.cli.command;
+
+import dev.portolan.api.grpc.v1.ListNodesRequest;
+import dev.portolan.api.grpc.v1.NodeServiceGrpcClient;
+import dev.portolan.cli.client.ClientException;
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.client.GrpcCaller;
+import dev.portolan.cli.client.UserKubeconfig;
+import dev.portolan.cli.join.MemberRegistry;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceType;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+import java.util.List;
+import java.util.concurrent.Callable;
+
+/** {@code portolan status}: shows the federation on one screen. */
+@Command(
+        name = "status",
+        description = "Shows the control nodes, the member clusters, and any problems.")
+public final class StatusCommand implements Callable<Integer> {
+
+    @Mixin private ControlAccessOptions server;
+    @Mixin private OutputOptions output;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        UserKubeconfig config = server.kubeconfig();
+        try (var control = new ControlClient(config)) {
+            List<MemberCluster> members = new MemberRegistry(control).members();
+            List<Placement> placements =
+                    list(control, ResourceType.PLACEMENTS).stream().map(Placement::read).toList();
+            var status =
+                    FederationStatus.of(
+                            controlNodes(config),
+                            members,
+                            placements,
+                            list(control, ResourceType.SERVICE_IMPORTS).size());
+            output.print(status, status.text());
+        }
+        return 0;
+    }
+
+    /**
+     * Summarises the control nodes. A failure is shown inline, so a user without permission to list
+     * them still gets the rest of the report.
+     */
+    private String controlNodes(UserKubeconfig config) throws InterruptedException {
+        try (var caller = new GrpcCaller(config, server.grpcPort())) {
+            return NodesReport.oneLine(
+                    caller.call(
+                            NodeServiceGrpcClient.ListNodes,
+                            ListNodesRequest.getDefaultInstance()));
+        } catch (ClientException e) {
+            return "unknown: " + e.getMessage();
+        }
+    }
+
+    private static List<Document> list(ControlClient control, ResourceType type) {
+        return control.list(ControlClient.path(type, "v1alpha1", Namespace.NONE, ""));
+    }
+}

@@ -1,0 +1,171 @@
+package dev.portolan.cli.command;
+
+import dev.portolan.api.grpc.v1.Scaling;
+import dev.portolan.api.grpc.v1.SupposedChange;
+import dev.portolan.api.grpc.v1.Supposition;
+import dev.portolan.api.grpc.v1.WhatIfRequest;
+import dev.portolan.api.grpc.v1.WhatIfResponse;
+import dev.portolan.api.grpc.v1.WorkloadReference;
+import dev.portolan.cli.client.ClientException;
+import dev.portolan.cli.client.InputFile;
+import dev.portolan.cli.client.PlacementClient;
+import dev.portolan.cli.client.UserKubeconfig;
+import dev.portolan.cli.report.DecisionDetails;
+import dev.portolan.cli.report.ExplainReport;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/**
+ * {@code portolan what-if}: shows which workloads a hypothetical change would move or leave
+ * unplaced. Stores nothing.
+ *
+ * <p>picocli uses the names of the annotated methods as subcommand names.
+ */
+@Command(
+        name = "what-if",
+        description = "Simulates a change and shows which workloads would move. Changes nothing.")
+public final class WhatIfCommand {
+    @Mixin private OutputOptions output;
+
+    @Mixin private ControlAccessOptions server;
+
+    @Command(description = "Simulates the loss of clusters and everything that runs on them.")
+    int lose(
+            @Parameters(
+                            paramLabel = "CLUSTER",
+                            arity = "1..*",
+                            description = "The member clusters.")
+                    List<String> clusters)
+            throws IOException, InterruptedException {
+        return simulate(
+                clusters.stream()
+                        .map(name -> Supposition.newBuilder().setLostCluster(name).build())
+                        .toList());
+    }
+
+    @Command(description = "Simulates draining clusters.")
+    int drain(
+            @Parameters(
+                            paramLabel = "CLUSTER",
+                            arity = "1..*",
+                            description = "The member clusters.")
+                    List<String> clusters)
+            throws IOException, InterruptedException {
+        return simulate(
+                clusters.stream()
+                        .map(name -> Supposition.newBuilder().setDrainedCluster(name).build())
+                        .toList());
+    }
+
+    @Command(
+            description =
+                    "Simulates adding a cluster, given as a MemberCluster with its capacity in the"
+                            + " status.")
+    int add(@Parameters(paramLabel = "FILE", description = "The manifest.") Path file)
+            throws IOException, InterruptedException {
+        return simulate(
+                List.of(Supposition.newBuilder().setAddedCluster(InputFile.read(file)).build()));
+    }
+
+    @Command(description = "Simulates applying a workload, a policy or a quota.")
+    int apply(@Parameters(paramLabel = "FILE", description = "The manifest.") Path file)
+            throws IOException, InterruptedException {
+        return simulate(
+                List.of(Supposition.newBuilder().setAppliedManifest(InputFile.read(file)).build()));
+    }
+
+    @Command(description = "Simulates scaling a workload.")
+    int scale(
+            @Parameters(
+                            paramLabel = "KIND/NAME",
+                            description = "The workload, for example Deployment/frontend.")
+                    String workload,
+            @Parameters(paramLabel = "REPLICAS", description = "The new number of replicas.")
+                    int replicas,
+            @Option(
+                            names = {"-n", "--namespace"},
+                            paramLabel = "NAMESPACE",
+                            description =
+                                    "The workload's namespace (default: from the kubeconfig"
+                                            + " context).")
+                    String namespace)
+            throws IOException, InterruptedException {
+        int slash = workload.indexOf('/');
+        if (slash < 1) {
+            throw new ClientException(
+                    "\"" + workload + "\" is not KIND/NAME, for example Deployment/cart");
+        }
+        UserKubeconfig config = server.kubeconfig();
+        return simulate(
+                List.of(
+                        Supposition.newBuilder()
+                                .setScaled(
+                                        Scaling.newBuilder()
+                                                .setReplicas(replicas)
+                                                .setWorkload(
+                                                        WorkloadReference.newBuilder()
+                                                                .setKind(
+                                                                        workload.substring(
+                                                                                0, slash))
+                                                                .setName(
+                                                                        workload.substring(
+                                                                                slash + 1))
+                                                                .setNamespace(
+                                                                        namespace == null
+                                                                                ? config.namespace()
+                                                                                : namespace)))
+                                .build()));
+    }
+
+    private int simulate(List<Supposition> changes) throws IOException, InterruptedException {
+        UserKubeconfig config = server.kubeconfig();
+        try (PlacementClient client = new PlacementClient(config, server.grpcPort())) {
+            WhatIfResponse response =
+                    client.whatIf(WhatIfRequest.newBuilder().addAllSuppositions(changes).build());
+            output.print(ProtoJson.of(response), report(response));
+        }
+        return 0;
+    }
+
+    /** Formats one row per workload whose placement would change, then a summary. */
+    static String report(WhatIfResponse response) {
+        if (response.getChangesCount() == 0) {
+            return "nothing would change\n";
+        }
+        List<List<String>> rows =
+                response.getChangesList().stream()
+                        .map(WhatIfCommand::row)
+                        .collect(Collectors.toList());
+        rows.addFirst(List.of("NAMESPACE", "WORKLOAD", "BEFORE", "AFTER", "UNPLACED", "WHY"));
+        long withUnplacedReplicas =
+                response.getChangesList().stream()
+                        .filter(change -> change.getUnplaced() > 0)
+                        .count();
+        return ExplainReport.table(rows)
+                + "\n  %d placements would change, %d of them with unplaced replicas\n"
+                        .formatted(response.getChangesCount(), withUnplacedReplicas);
+    }
+
+    private static List<String> row(SupposedChange change) {
+        return List.of(
+                change.getWorkload().getNamespace(),
+                change.getWorkload().getKind().toLowerCase(Locale.ROOT)
+                        + "/"
+                        + change.getWorkload().getName(),
+                ExplainReport.formatClusters(
+                        DecisionDetails.toClusterReplicas(change.getBeforeList())),
+                ExplainReport.formatClusters(
+                        DecisionDetails.toClusterReplicas(change.getAfterList())),
+                change.getUnplaced() == 0 ? "-" : Integer.toString(change.getUnplaced()),
+                change.getReason());
+    }
+}

@@ -1,0 +1,95 @@
+package dev.portolan.cli.join;
+
+import dev.portolan.cli.client.ClientException;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.ConnectionMode;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The settings of a join, kept in a ConfigMap in the member. A later join takes its defaults from
+ * there, and recognises a cluster that has already joined.
+ *
+ * @param federation the UID of the federation
+ * @param controlNodes the API URLs of the control nodes, as the member reaches them
+ * @param controlAuthority the control cluster's certificate authority, PEM; empty for the system's
+ * @param chosenResolvers empty if the control nodes answer DNS
+ * @param skipDns true if the user configures the cluster DNS
+ */
+record MemberInstallation(
+        ClusterName member,
+        String federation,
+        ConnectionMode mode,
+        String image,
+        List<URI> controlNodes,
+        String controlAuthority,
+        List<String> chosenResolvers,
+        boolean skipDns) {
+    static final ResourceKey KEY =
+            new ResourceKey(ResourceType.CONFIG_MAPS, Namespace.SYSTEM, "portolan-member");
+
+    MemberInstallation {
+        controlNodes = List.copyOf(controlNodes);
+        chosenResolvers = List.copyOf(chosenResolvers);
+    }
+
+    /** Returns {@code IP:PORT} of the DNS servers for {@code clusterset.local}. */
+    List<String> resolvers() {
+        return chosenResolvers.isEmpty()
+                ? controlNodes.stream()
+                        .map(node -> JoinAddresses.resolver(node.getHost()))
+                        .distinct()
+                        .toList()
+                : chosenResolvers;
+    }
+
+    /** Reads the settings from a cluster; empty if no join has been started there. */
+    static Optional<MemberInstallation> findIn(ClusterClient cluster) {
+        try {
+            return cluster.get(KEY).map(MemberInstallation::read);
+        } catch (IllegalArgumentException e) {
+            throw new ClientException(
+                    KEY + " in the member is damaged; delete it and try again", e);
+        }
+    }
+
+    static MemberInstallation read(Document configMap) {
+        return new MemberInstallation(
+                new ClusterName(configMap.text("data", "member")),
+                configMap.text("data", "federation"),
+                ConnectionMode.valueOf(configMap.text("data", "mode")),
+                configMap.text("data", "image"),
+                Stream.of(configMap.text("data", "control-nodes").split(" "))
+                        .map(URI::create)
+                        .toList(),
+                configMap.text("data", "control-ca.crt"),
+                configMap.text("data", "resolvers").lines().toList(),
+                Boolean.parseBoolean(configMap.text("data", "skip-dns")));
+    }
+
+    Document toConfigMap() {
+        return MemberManifests.object("v1", "ConfigMap", KEY)
+                .edit(root ->
+                        root.withObject("/data")
+                                .put("member", member.value())
+                                .put("federation", federation)
+                                .put("mode", mode.name())
+                                .put("image", image)
+                                .put(
+                                        "control-nodes",
+                                        controlNodes.stream()
+                                                .map(URI::toString)
+                                                .collect(Collectors.joining(" ")))
+                                .put("control-ca.crt", controlAuthority)
+                                .put("resolvers", String.join("\n", chosenResolvers))
+                                .put("skip-dns", Boolean.toString(skipDns)));
+    }
+}

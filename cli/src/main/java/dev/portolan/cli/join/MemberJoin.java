@@ -1,0 +1,250 @@
+package dev.portolan.cli.join;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import dev.portolan.cli.client.ClientException;
+import dev.portolan.cli.client.UserKubeconfig;
+import dev.portolan.members.connect.MemberAccess;
+import dev.portolan.members.connect.MemberToken;
+import dev.portolan.members.connect.SecretData;
+import dev.portolan.members.connect.TokenRenewal;
+import dev.portolan.members.health.ClusterIdentities;
+import dev.portolan.members.pull.JoinToken;
+import dev.portolan.model.cluster.ConnectionMode;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * One run of {@code portolan join}. Every step can be repeated, so a second run finishes an
+ * interrupted one, repairs a member, or upgrades its agent.
+ */
+public final class MemberJoin {
+    private static final Duration JOIN_TOKEN_VALIDITY = Duration.ofHours(1);
+
+    private final MemberRegistry registry;
+    private final ClusterClient cluster;
+
+    private final JoinPlanner planner;
+    private final MemberInstallation installation;
+    private final Document member;
+    private final boolean destroyCopies;
+
+    /**
+     * Reads both clusters and plans the join, without changing anything.
+     *
+     * @throws ClientException if the join is not possible
+     */
+    public MemberJoin(
+            MemberRegistry registry,
+            UserKubeconfig control,
+            ClusterClient cluster,
+            JoinOptions options) {
+        this.registry = registry;
+        this.cluster = cluster;
+        destroyCopies = options.destroyCopies;
+
+        String clusterId =
+                ClusterIdentities.readClusterId(cluster.connection())
+                        .orElseThrow(() ->
+                                new ClientException(
+                                        cluster.server()
+                                                + " has no namespace kube-system;"
+                                                + " --member-kubeconfig must name a Kubernetes"
+                                                + " cluster"));
+        var observed =
+                new JoinPlanner.ObservedState(
+                        clusterId,
+                        cluster.server(),
+                        NodeTopology.of(cluster.list(ResourceType.NODES)),
+                        MemberInstallation.findIn(cluster),
+                        registry.federationUid(),
+                        registry.members());
+        planner = new JoinPlanner(cluster.connection().member(), options, observed);
+        installation = planner.installation(control);
+        member = planner.memberCluster();
+        registry.validate(member);
+    }
+
+    /** Returns the objects for the member as YAML, with the change to CoreDNS as a comment. */
+    public ManifestYaml memberYaml() {
+        return new ManifestYaml(
+                "Apply these objects to the member.\n"
+                        + CoreDnsForwarding.instructions(installation.resolvers()),
+                memberObjects());
+    }
+
+    /** Returns the values for the agent's Helm chart as YAML. */
+    public ManifestYaml valuesYaml() {
+        return new ManifestYaml(
+                "Values for the chart portolan-agent. They hold no credentials.",
+                List.of(chart().values()));
+    }
+
+    private AgentChart chart() {
+        return new AgentChart(installation, planner.replicatesVolumes());
+    }
+
+    /** Returns the MemberCluster as YAML, with the step that provides credentials as a comment. */
+    public ManifestYaml controlYaml() {
+        String credentials =
+                installation.mode() == ConnectionMode.Pull
+                        ? "portolan join-token "
+                                + installation.member()
+                                + " | kubectl --kubeconfig MEMBER_KUBECONFIG apply -f -"
+                        : "portolan join "
+                                + installation.member()
+                                + " --member-kubeconfig MEMBER_KUBECONFIG --skip-dns";
+        return new ManifestYaml(
+                "Apply this object to the control cluster. Credentials are never printed; create"
+                        + " them with:\n"
+                        + "  "
+                        + credentials,
+                List.of(member));
+    }
+
+    /**
+     * Installs the agent, registers the member, and waits until both are Ready.
+     *
+     * @param progress receives a line for each step
+     * @throws ClientException on timeout; the message says what is still pending
+     */
+    public void run(Duration timeout, Consumer<String> progress) throws InterruptedException {
+        Optional<AgentChart> release = AgentChart.findIn(cluster);
+        release.ifPresent(installed -> installed.requireSameAs(chart()));
+        progress.accept(
+                "found %s: region %s, zones %s, networks %s"
+                        .formatted(
+                                cluster.server(),
+                                member.optionalText("spec", "region")
+                                        .orElse("unknown (set it with --region)"),
+                                abbreviate("zones"),
+                                abbreviate("networks")));
+        if (planner.removesVolumeAgent()) {
+            var removal =
+                    new VolumeAgentRemoval(
+                            installation.member(), registry, destroyCopies, progress);
+            removal.check(Optional.of(cluster), /* stopPrimaries= */ false);
+            removal.purge(cluster);
+            MemberManifests.volumeAgent()
+                    .reversed()
+                    .forEach(object -> cluster.delete(ClusterClient.keyOf(object)));
+            cluster.delete(VolumeCertificates.MEMBER_SECRET);
+            progress.accept("removed the volume agent");
+        }
+        if (planner.revokesEarlierTokens()) {
+            cluster.delete(
+                    new ResourceKey(ResourceType.SERVICE_ACCOUNTS, Namespace.SYSTEM, "portolan"));
+        }
+        if (release.isPresent()) {
+            progress.accept("left the agent and its RBAC rules to Helm");
+        } else {
+            memberObjects().forEach(cluster::apply);
+            progress.accept(
+                    "installed the ServiceAccounts, their RBAC rules, the CRDs and the agent");
+        }
+
+        if (planner.replicatesVolumes()) {
+            cluster.apply(VolumeCertificates.issue(registry, installation.member()));
+            progress.accept("installed the volume agent and its certificate");
+        }
+        Optional<String> manualDnsReason =
+                installation.skipDns()
+                        ? Optional.of("--skip-dns is set")
+                        : new CoreDnsForwarding(cluster).forwardTo(installation.resolvers());
+        progress.accept(
+                manualDnsReason
+                        .map(reason ->
+                                "CoreDNS is not set up: "
+                                        + reason
+                                        + ".\n"
+                                        + CoreDnsForwarding.instructions(installation.resolvers()))
+                        .orElse(
+                                "CoreDNS forwards clusterset.local to "
+                                        + String.join(", ", installation.resolvers())));
+
+        switch (installation.mode()) {
+            case Push -> storeToken();
+            case Pull -> installJoinToken();
+        }
+        registry.merge(member);
+        progress.accept(
+                "registered in " + installation.mode().name().toLowerCase(Locale.ROOT) + " mode");
+
+        var readiness = new JoinReadiness(registry, cluster, progress);
+        readiness.awaitAgents(timeout);
+        if (manualDnsReason.isEmpty()) {
+            readiness.awaitDns();
+        }
+        progress.accept(installation.member() + " is Ready");
+    }
+
+    private List<Document> memberObjects() {
+        List<Document> objects = new ArrayList<>(MemberManifests.shared());
+        objects.removeIf(object ->
+                cluster.get(ClusterClient.keyOf(object))
+                        .filter(found -> !MemberManifests.isInstalled(found))
+                        .isPresent());
+        objects.addAll(MemberManifests.owned(installation));
+        if (planner.replicatesVolumes()) {
+            objects.addAll(MemberManifests.volumeAgent(installation));
+        }
+        return objects;
+    }
+
+    /**
+     * Sets up push mode by storing a new ServiceAccount token in the control cluster. The user's
+     * own credentials are never stored.
+     */
+    private void storeToken() {
+        MemberManifests.pullOnly().forEach(object -> cluster.delete(ClusterClient.keyOf(object)));
+        cluster.delete(JoinToken.SECRET);
+        Map<String, String> values =
+                new HashMap<>(
+                        MemberToken.request(
+                                        cluster.connection(), TokenRenewal.LIFETIME, registry.now())
+                                .secretValues());
+        cluster.authority().ifPresent(pem -> values.put(MemberToken.CA_CERTIFICATE_KEY, pem));
+        cluster.serverName().ifPresent(name -> values.put(MemberAccess.SERVER_NAME_KEY, name));
+        registry.replace(SecretData.create(MemberRegistry.secretOf(installation.member()), values));
+    }
+
+    /**
+     * Sets up pull mode by giving the agent a join token. Restarts a running agent, because it
+     * reads the token and the control cluster's CA certificate only at startup.
+     */
+    private void installJoinToken() {
+        ResourceKey secret = MemberRegistry.secretOf(installation.member());
+        if (!planner.staysInPullMode()) {
+            registry.delete(secret);
+        }
+        cluster.apply(registry.issueJoinToken(secret, JOIN_TOKEN_VALIDITY).memberSecret());
+        if (planner.wasInstalledInPullMode()) {
+            cluster.patch(
+                    MemberManifests.AGENT,
+                    patch ->
+                            patch.withObject("/spec/template/metadata/annotations")
+                                    .put(
+                                            "kubectl.kubernetes.io/restartedAt",
+                                            Instant.now().toString()));
+        }
+    }
+
+    private String abbreviate(String field) {
+        List<String> values = member.items("spec", field).stream().map(JsonNode::asText).toList();
+        return values.size() > 4
+                ? values.subList(0, 4) + " and " + (values.size() - 4) + " more"
+                : values.toString();
+    }
+}

@@ -1,0 +1,159 @@
+package dev.portolan.cli.join;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.api.schema.MemberCrds;
+import dev.portolan.cli.client.KubectlApply;
+import dev.portolan.members.connect.MemberConnection;
+import dev.portolan.model.cluster.ConnectionMode;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** The objects that a join installs in a member. They hold no credentials. */
+public final class MemberManifests {
+    static final ResourceKey NAMESPACE =
+            ResourceKey.of(ResourceType.NAMESPACES, Namespace.SYSTEM.name());
+    static final ResourceKey AGENT =
+            new ResourceKey(ResourceType.DEPLOYMENTS, Namespace.SYSTEM, "portolan-agent");
+
+    static final ResourceKey VOLUME_AGENT =
+            new ResourceKey(ResourceType.DAEMON_SETS, Namespace.SYSTEM, "portolan-volumes");
+
+    private MemberManifests() {}
+
+    /**
+     * Returns the namespace and the CRDs. A join leaves them untouched if another tool created
+     * them.
+     */
+    static List<Document> shared() {
+        return Stream.concat(
+                        Stream.of(object("v1", "Namespace", NAMESPACE)),
+                        MemberCrds.definitions().stream())
+                .map(MemberManifests::labelled)
+                .toList();
+    }
+
+    /** Returns the objects that only Portolan uses, in apply order. */
+    static List<Document> owned(MemberInstallation installation) {
+        List<Document> objects = new ArrayList<>(List.of(installation.toConfigMap()));
+        objects.addAll(access());
+        if (installation.mode() == ConnectionMode.Pull) {
+            objects.addAll(pullOnly());
+        }
+        agent().forEach(object ->
+                objects.add(
+                        object.kind().equals("Deployment")
+                                ? configured(object, installation)
+                                : object));
+        return objects.stream().map(MemberManifests::labelled).toList();
+    }
+
+    /**
+     * Returns the ServiceAccount and RBAC objects with which the control cluster manages the
+     * member.
+     */
+    static List<Document> access() {
+        return loadResource("access.yaml");
+    }
+
+    /** Returns the objects that only pull mode needs. */
+    static List<Document> pullOnly() {
+        return loadResource("pull.yaml");
+    }
+
+    static List<Document> agent() {
+        return loadResource("agent.yaml");
+    }
+
+    /** Returns the volume agent's CRD, RBAC objects and DaemonSet, in apply order. */
+    public static List<Document> volumeAgent() {
+        return Stream.concat(
+                        MemberCrds.volumeDefinitions().stream(),
+                        loadResource("volumes.yaml").stream())
+                .toList();
+    }
+
+    /** Returns {@link #volumeAgent()} for one member. */
+    static List<Document> volumeAgent(MemberInstallation installation) {
+        return volumeAgent().stream()
+                .map(object ->
+                        object.kind().equals("DaemonSet")
+                                ? withContainer(
+                                        object,
+                                        installation,
+                                        List.of("--image=" + installation.image()))
+                                : object)
+                .map(MemberManifests::labelled)
+                .toList();
+    }
+
+    /** Returns true if a join created the object. */
+    static boolean isInstalled(Document object) {
+        return MemberConnection.INSTALLER.equals(object.labels().get(MemberConnection.MANAGED_BY));
+    }
+
+    static Document object(String apiVersion, String kind, ResourceKey key) {
+        return Document.empty()
+                .edit(root -> {
+                    ObjectNode metadata =
+                            root.put("apiVersion", apiVersion)
+                                    .put("kind", kind)
+                                    .withObject("/metadata")
+                                    .put("name", key.name());
+                    if (!key.namespace().isNone()) {
+                        metadata.put("namespace", key.namespace().name());
+                    }
+                });
+    }
+
+    private static Document configured(Document deployment, MemberInstallation installation) {
+        return withContainer(
+                deployment,
+                installation,
+                installation.mode() == ConnectionMode.Pull
+                        ? installation.controlNodes().stream()
+                                .map(node -> "--control=" + node)
+                                .toList()
+                        : List.of());
+    }
+
+    private static Document withContainer(
+            Document workload, MemberInstallation installation, List<String> options) {
+        return workload.edit(root -> {
+            ArrayNode arguments =
+                    root.withObject("/spec/template/spec/containers/0")
+                            .put("image", installation.image())
+                            .withArray("/args");
+            arguments.add("--member=" + installation.member());
+            options.forEach(arguments::add);
+        });
+    }
+
+    private static Document labelled(Document object) {
+        return object.edit(root ->
+                root.withObject("/metadata/labels")
+                        .put(MemberConnection.MANAGED_BY, MemberConnection.INSTALLER));
+    }
+
+    private static List<Document> loadResource(String file) {
+        try (InputStream yaml =
+                Objects.requireNonNull(MemberManifests.class.getResourceAsStream(file), file)) {
+            return KubectlApply.read(file, new String(yaml.readAllBytes(), UTF_8));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

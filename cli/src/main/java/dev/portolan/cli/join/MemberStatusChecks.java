@@ -1,0 +1,141 @@
+package dev.portolan.cli.join;
+
+import dev.portolan.members.agent.LatencyPeer;
+import dev.portolan.model.cluster.AgentStatus;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.ResourceType;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The checks of {@code portolan doctor} that need only the MemberCluster objects, and no connection
+ * to the member.
+ */
+record MemberStatusChecks(MemberCluster member, List<MemberCluster> allMembers) {
+    List<DoctorFinding> findings() {
+        if (!member.isReady()) {
+            String message =
+                    member.condition(MemberCluster.READY)
+                            .map(Condition::message)
+                            .orElse("the control cluster has not reached the member yet");
+            return List.of(
+                    DoctorFinding.failed(
+                            "connection",
+                            message,
+                            "restore the connection, or remove the member with `portolan unjoin "
+                                    + member.name()
+                                    + "`"));
+        }
+        List<DoctorFinding> findings =
+                new ArrayList<>(
+                        List.of(
+                                DoctorFinding.ok(
+                                        "connection",
+                                        "the control cluster reaches Kubernetes "
+                                                + member.status().kubernetesVersion()),
+                                checkCrds(),
+                                checkTraffic()));
+        if (member.isAgentReady()) {
+            findings.add(DoctorFinding.ok("agent", "its heartbeat is fresh"));
+            findings.add(checkDns());
+            otherMembers()
+                    .filter(MemberCluster::isServing)
+                    .flatMap(other -> LatencyPeer.of(other).stream())
+                    .map(this::checkReachability)
+                    .forEach(findings::add);
+        } else {
+            findings.add(
+                    DoctorFinding.failed(
+                            "agent",
+                            "no heartbeat, so DNS and reachability cannot be checked",
+                            DoctorFinding.rejoinAdvice(member.name())));
+        }
+        return findings;
+    }
+
+    private DoctorFinding checkCrds() {
+        List<String> missing =
+                Stream.of("ServiceExport", "ServiceImport")
+                        .filter(kind ->
+                                member.status().apis().stream()
+                                        .noneMatch(api ->
+                                                api.startsWith(ResourceType.MCS_GROUP + "/")
+                                                        && api.endsWith("/" + kind)))
+                        .toList();
+        return missing.isEmpty()
+                ? DoctorFinding.ok("CRDs", "ServiceExport and ServiceImport are served")
+                : DoctorFinding.failed(
+                        "CRDs",
+                        "the member does not serve " + String.join(" and ", missing),
+                        DoctorFinding.rejoinAdvice(member.name()));
+    }
+
+    private DoctorFinding checkTraffic() {
+        List<ClusterName> outsidePodNetwork =
+                otherMembers()
+                        .filter(other -> !other.sharesPodNetworkWith(member))
+                        .map(MemberCluster::name)
+                        .toList();
+        return outsidePodNetwork.isEmpty() || member.spec().gateway().isPresent()
+                ? DoctorFinding.ok(
+                        "traffic", "its services are reachable through a pod network or a gateway")
+                : DoctorFinding.warning(
+                        "traffic",
+                        "it has no gateway, and shares no pod network with " + outsidePodNetwork,
+                        DoctorFinding.rejoinAdvice(member.name())
+                                + " with --pod-network or --gateway; see docs/guides/services.md");
+    }
+
+    private DoctorFinding checkDns() {
+        Optional<String> error = member.status().agent().map(AgentStatus::dnsError);
+        if (error.isEmpty()) {
+            return DoctorFinding.skipped(
+                    "DNS", "the agent has not reported a DNS test", "try again in a minute");
+        }
+        return error.get().isEmpty()
+                ? DoctorFinding.ok("DNS", "clusterset.local resolves in the agent's pod")
+                : DoctorFinding.failed(
+                        "DNS",
+                        error.get(),
+                        DoctorFinding.rejoinAdvice(member.name())
+                                + " to set up CoreDNS, and let CoreDNS reach the control nodes' DNS"
+                                + " port (1053, UDP and TCP)");
+    }
+
+    private DoctorFinding checkReachability(LatencyPeer peer) {
+        String target = "%s (%s port %d)".formatted(peer.name(), peer.address(), peer.port());
+        String fix =
+                "allow TCP from this member's pods to that address, or give "
+                        + peer.name()
+                        + " a --gateway that they reach";
+        if (member.status().unreachable().contains(peer.name())) {
+            return DoctorFinding.failed("reachability", target + " does not answer", fix);
+        }
+        return member.status().latency().stream()
+                .filter(sample -> sample.to().equals(peer.name()))
+                .findFirst()
+                .map(sample ->
+                        DoctorFinding.ok(
+                                "reachability",
+                                String.format(
+                                        Locale.ROOT,
+                                        "%s answers in %.1f ms",
+                                        target,
+                                        sample.p50Millis())))
+                .orElseGet(() ->
+                        DoctorFinding.warning(
+                                "reachability",
+                                target + " has not been measured yet",
+                                "if this lasts for a minute, " + fix));
+    }
+
+    private Stream<MemberCluster> otherMembers() {
+        return allMembers.stream().filter(other -> !other.name().equals(member.name()));
+    }
+}

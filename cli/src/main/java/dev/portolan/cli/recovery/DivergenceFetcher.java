@@ -1,0 +1,188 @@
+package dev.portolan.cli.recovery;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import dev.portolan.cli.client.ClientException;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.volume.Divergence;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.replication.linux.Descriptor;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Downloads divergences from a member's volume agents with {@code kubectl exec}. It uses the
+ * caller's own credentials, so the member authorizes and audits the access. An archive is only
+ * stored, never unpacked, and no text from the member names a file or reaches the terminal
+ * unescaped.
+ */
+public final class DivergenceFetcher {
+    private static final int MAX_ERROR_BYTES = 2048;
+    private static final Pattern POD_NAME = Pattern.compile("[a-z0-9][a-z0-9.-]{0,252}");
+
+    private final List<String> kubectl;
+    private final Path directory;
+
+    /**
+     * @param kubectl the command line that runs kubectl against the member
+     * @param directory the existing directory that receives the archives
+     */
+    public DivergenceFetcher(List<String> kubectl, Path directory) {
+        this.kubectl = List.copyOf(kubectl);
+        this.directory = directory;
+    }
+
+    /**
+     * Returns the name of the agent's pod that holds the divergence, or empty if the kubeconfig is
+     * for another member.
+     */
+    public Optional<String> findAgent(Divergence.Located kept)
+            throws IOException, InterruptedException {
+        Path listing =
+                run(
+                        List.of(
+                                "get",
+                                "pods",
+                                "--selector=app.kubernetes.io/name=portolan-volumes",
+                                "--output=json"));
+        List<JsonNode> agents;
+        try {
+            agents =
+                    Document.parse(Files.readAllBytes(listing)).items("items").stream()
+                            .filter(pod ->
+                                    pod.at("/spec/containers/0/args")
+                                            .valueStream()
+                                            .anyMatch(argument ->
+                                                    argument.asText()
+                                                            .equals("--member=" + kept.member())))
+                            .toList();
+        } finally {
+            Files.delete(listing);
+        }
+        if (agents.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                agents.stream()
+                        .filter(pod ->
+                                pod.at("/spec/nodeName").asText().equals(kept.node())
+                                        && pod.at("/status/phase").asText().equals("Running"))
+                        .map(pod -> pod.at("/metadata/name").asText())
+                        .filter(POD_NAME.asMatchPredicate())
+                        .findFirst()
+                        .orElseThrow(() ->
+                                new ClientException(
+                                        "no volume agent is running on node "
+                                                + Descriptor.printable(kept.node())
+                                                + " of "
+                                                + kept.member())));
+    }
+
+    /**
+     * Stores a divergence as a new tar file that only the caller can read, and returns that file.
+     */
+    public Path fetch(String pod, ProtectedApplication application, Divergence.Located kept)
+            throws IOException, InterruptedException {
+        String group = application.namespace() + "_" + application.name() + "_" + kept.group();
+        if (!group.matches("[a-z0-9][a-z0-9._-]*")) {
+            throw new ClientException(
+                    Descriptor.printable(group) + " is not the name of a volume group");
+        }
+        Path target = directory.resolve(group + "-e" + kept.epoch() + ".tar");
+        if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+            throw new ClientException(
+                    target + " exists already; move it, or choose another --output-dir");
+        }
+        // The program shares the agent's memory limit, so it gets a small heap.
+        Path partial =
+                run(
+                        List.of(
+                                "exec",
+                                pod,
+                                "--container=agent",
+                                "--",
+                                "/opt/java/bin/java",
+                                "-Xms8m",
+                                "-Xmx128m",
+                                "-XX:TieredStopAtLevel=1",
+                                "-Xlog:disable",
+                                "--enable-native-access=ALL-UNNAMED",
+                                "-cp",
+                                "/opt/portolan/portolan.jar",
+                                DivergenceArchive.class.getName(),
+                                "/var/lib/portolan-volumes/"
+                                        + group
+                                        + "/divergence-e"
+                                        + kept.epoch()
+                                        + "/content"));
+        try {
+            if (!DivergenceArchive.verifyAndTrim(partial)) {
+                throw new ClientException(
+                        "the archive from " + kept.member() + " arrived incomplete; try again");
+            }
+            return Files.move(partial, target);
+        } finally {
+            Files.deleteIfExists(partial);
+        }
+    }
+
+    /** Runs kubectl, and returns a temporary file with its output. */
+    private Path run(List<String> arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(kubectl);
+        command.add("--namespace=" + Namespace.SYSTEM);
+        command.addAll(arguments);
+        Path output = Files.createTempFile(directory, "portolan-fetch-", ".partial");
+        boolean succeeded = false;
+        try {
+            Process process =
+                    start(
+                            new ProcessBuilder(command)
+                                    .redirectOutput(output.toFile())
+                                    .redirectInput(ProcessBuilder.Redirect.INHERIT));
+            try (InputStream errors = process.getErrorStream()) {
+                String message =
+                        new String(errors.readNBytes(MAX_ERROR_BYTES), StandardCharsets.ISO_8859_1);
+                errors.transferTo(OutputStream.nullOutputStream());
+                succeeded = process.waitFor() == 0;
+                if (!succeeded) {
+                    throw new ClientException(
+                            "kubectl "
+                                    + arguments.getFirst()
+                                    + " failed: "
+                                    + message.lines()
+                                            .filter(line -> !line.startsWith("NOTE: Picked up"))
+                                            .map(line ->
+                                                    Descriptor.printable(line.replace('"', '\'')))
+                                            .collect(Collectors.joining("; ")));
+                }
+            } finally {
+                process.destroy();
+            }
+            return output;
+        } finally {
+            if (!succeeded) {
+                Files.delete(output);
+            }
+        }
+    }
+
+    private static Process start(ProcessBuilder builder) {
+        try {
+            return builder.start();
+        } catch (IOException e) {
+            throw new ClientException("this command needs kubectl on the PATH", e);
+        }
+    }
+}

@@ -1,0 +1,171 @@
+package dev.portolan.cli.recovery;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.cli.client.ClientException;
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.volume.Divergence;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.model.volume.RetainedCopy;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Reads and writes the objects of disaster recovery. Every method blocks, and throws {@link
+ * ClientException} if the control cluster refuses or does not respond.
+ */
+public final class RecoveryClient {
+    private static final int FORBIDDEN = 403;
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+    private final ControlClient control;
+
+    public RecoveryClient(ControlClient control) {
+        this.control = control;
+    }
+
+    public ProtectedApplication application(Namespace namespace, String name) {
+        return control.find(path(ResourceType.PROTECTED_APPLICATIONS, namespace, name))
+                .map(ProtectedApplication::read)
+                .orElseThrow(() ->
+                        new ClientException(
+                                "namespace "
+                                        + namespace
+                                        + " has no ProtectedApplication "
+                                        + name
+                                        + "; `portolan dr status` lists them"));
+    }
+
+    /** Returns the applications of one namespace or, for {@link Namespace#NONE}, of all. */
+    public List<ProtectedApplication> applications(Namespace namespace) {
+        return control.list(path(ResourceType.PROTECTED_APPLICATIONS, namespace, "")).stream()
+                .map(ProtectedApplication::read)
+                .toList();
+    }
+
+    /**
+     * Returns a test for ready members. If the user may not list members, every member passes, and
+     * the controller rejects a target that is not ready.
+     */
+    public Predicate<ClusterName> readyMembers() {
+        ControlClient.Answer answer =
+                control.send("GET", path(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, ""), "", "");
+        if (answer.status() == FORBIDDEN) {
+            return _ -> true;
+        }
+        Set<ClusterName> ready =
+                ControlClient.require(answer, "listing member clusters")
+                        .body()
+                        .items("items")
+                        .stream()
+                        .map(item -> MemberCluster.read(Document.wrap(item.deepCopy())))
+                        .filter(MemberCluster::isReady)
+                        .map(MemberCluster::name)
+                        .collect(Collectors.toSet());
+        return ready::contains;
+    }
+
+    /** Returns the retained copies of one namespace or, for {@link Namespace#NONE}, of all. */
+    public List<RetainedCopy> retainedCopies(Namespace namespace) {
+        return control.list(path(ResourceType.RETAINED_COPIES, Namespace.NONE, "")).stream()
+                .map(RetainedCopy::read)
+                .filter(copy -> namespace.isNone() || copy.group().namespace().equals(namespace))
+                .toList();
+    }
+
+    /** Asks a node to delete a retained copy. */
+    public void purge(RetainedCopy copy) {
+        ControlClient.require(
+                control.send(
+                        "PATCH",
+                        path(ResourceType.RETAINED_COPIES, Namespace.NONE, copy.name()),
+                        "application/merge-patch+json",
+                        "{\"spec\": {\"purge\": true}}"),
+                "purging " + copy.name());
+    }
+
+    /** Waits until purged copies are gone, and returns those that are not. */
+    public List<RetainedCopy> awaitPurge(List<RetainedCopy> copies, Duration timeout)
+            throws InterruptedException {
+        Set<String> names = copies.stream().map(RetainedCopy::name).collect(Collectors.toSet());
+        long startNanos = System.nanoTime();
+        while (true) {
+            List<RetainedCopy> left =
+                    retainedCopies(Namespace.NONE).stream()
+                            .filter(copy -> names.contains(copy.name()))
+                            .toList();
+            if (left.isEmpty() || System.nanoTime() - startNanos >= timeout.toNanos()) {
+                return left;
+            }
+            Thread.sleep(POLL_INTERVAL);
+        }
+    }
+
+    /** Asks the members to delete the unreplicated writes of these epochs. */
+    public void discard(ProtectedApplication application, List<Divergence.Id> divergences) {
+        ObjectNode patch = Json.mapper().createObjectNode();
+        patch.putObject("spec").set("discard", Json.array(divergences));
+        ControlClient.require(
+                control.send(
+                        "PATCH",
+                        path(
+                                ResourceType.PROTECTED_APPLICATIONS,
+                                application.namespace(),
+                                application.name()),
+                        "application/merge-patch+json",
+                        patch.toString()),
+                "updating " + application.qualifiedName());
+    }
+
+    /** Creates an operation with a generated name. */
+    RecoveryOperation create(Namespace namespace, RecoveryOperation.Spec spec) {
+        ObjectNode object =
+                Json.mapper()
+                        .createObjectNode()
+                        .put("apiVersion", ResourceType.PORTOLAN_GROUP + "/v1alpha1")
+                        .put("kind", RecoveryOperation.KIND);
+        object.putObject("metadata")
+                .put(
+                        "generateName",
+                        spec.application()
+                                + "-"
+                                + spec.type().name().toLowerCase(Locale.ROOT)
+                                + "-");
+        object.set("spec", Json.tree(spec));
+        ControlClient.Answer answer =
+                control.send(
+                        "POST",
+                        path(ResourceType.RECOVERY_OPERATIONS, namespace, ""),
+                        "application/json",
+                        object.toString());
+        return RecoveryOperation.read(
+                ControlClient.require(answer, "creating the RecoveryOperation").body());
+    }
+
+    /** Returns the current state of an operation, or empty if it was deleted. */
+    Optional<RecoveryOperation> refresh(RecoveryOperation operation) {
+        return control.find(
+                        path(
+                                ResourceType.RECOVERY_OPERATIONS,
+                                operation.namespace(),
+                                operation.name()))
+                .map(RecoveryOperation::read);
+    }
+
+    private static String path(ResourceType type, Namespace namespace, String name) {
+        return ControlClient.path(type, "v1alpha1", namespace, name);
+    }
+}

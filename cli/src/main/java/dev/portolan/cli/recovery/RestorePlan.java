@@ -1,0 +1,106 @@
+package dev.portolan.cli.recovery;
+
+import dev.portolan.cli.client.ClientException;
+import dev.portolan.cli.report.ExplainReport;
+import dev.portolan.model.volume.CsiAddons;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.model.volume.RestorePoint;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * The restore points to which an application would roll back, and the writes that it would lose.
+ * Pure.
+ *
+ * @param choice the user's choice, limited to points that lose no more than those shown
+ * @param points the point of each volume group
+ */
+public record RestorePlan(
+        ProtectedApplication application,
+        RestorePoint.Choice choice,
+        Map<String, RestorePoint> points) {
+    /**
+     * Plans a restore.
+     *
+     * @param available the points of each volume group, newest first
+     * @throws ClientException if a group has no such point
+     */
+    public static RestorePlan of(
+            ProtectedApplication application,
+            Map<String, List<RestorePoint>> available,
+            RestorePoint.Choice choice) {
+        Optional<String> refusal = CsiAddons.refusal(application, RecoveryOperation.Type.Restore);
+        if (refusal.isPresent()) {
+            throw new ClientException(refusal.get());
+        }
+        if (available.isEmpty()) {
+            throw new ClientException(
+                    application.qualifiedName()
+                            + " has no restore points yet; see `portolan dr status`");
+        }
+        Map<String, RestorePoint> points;
+        try {
+            points = choice.resolve(available);
+        } catch (IllegalArgumentException e) {
+            throw new ClientException(String.valueOf(e.getMessage()));
+        }
+        Optional<Instant> oldest =
+                points.values().stream().map(RestorePoint::time).min(Comparator.naturalOrder());
+        return new RestorePlan(
+                application,
+                new RestorePoint.Choice(
+                        choice.asOf(), choice.generation(), oldest, choice.retainedFrom()),
+                points);
+    }
+
+    public String report(Instant now) {
+        Instant oldest = choice.notBefore().orElseThrow();
+        return "Restore plan for "
+                + application.qualifiedName()
+                + ":\n"
+                + table(
+                                points.entrySet().stream()
+                                        .collect(
+                                                Collectors.toMap(
+                                                        Map.Entry::getKey,
+                                                        point -> List.of(point.getValue()))),
+                                now)
+                        .stripTrailing()
+                + "\nThe application stops, and loses all writes acknowledged after %s (%s ago)."
+                        .formatted(oldest, age(oldest, now))
+                + "\nIts current volumes are kept on the primary's node, for `portolan dr fetch`.";
+    }
+
+    /** Formats restore points, which are given by volume group. */
+    public static String table(Map<String, List<RestorePoint>> points, Instant now) {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("GROUP", "GENERATION", "TIME", "AGE", "HELD BY"));
+        new TreeMap<>(points)
+                .forEach((group, retained) ->
+                        retained.forEach(point ->
+                                rows.add(
+                                        List.of(
+                                                group,
+                                                point.generation().toString(),
+                                                point.time().toString(),
+                                                age(point.time(), now),
+                                                point.source()
+                                                        .map(source -> source.member().value())
+                                                        .orElse("the primary")))));
+        return ExplainReport.table(rows);
+    }
+
+    private static String age(Instant time, Instant now) {
+        Duration age = now.isAfter(time) ? Duration.between(time, now) : Duration.ZERO;
+        return "%d:%02d:%02d".formatted(age.toHours(), age.toMinutesPart(), age.toSecondsPart());
+    }
+}

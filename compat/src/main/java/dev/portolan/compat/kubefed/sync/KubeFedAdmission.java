@@ -1,0 +1,240 @@
+package dev.portolan.compat.kubefed.sync;
+
+import dev.portolan.api.access.ObjectWrite;
+import dev.portolan.api.access.RbacAuthorizer;
+import dev.portolan.api.kube.verb.ResourceRequest;
+import dev.portolan.api.kube.verb.TranslationAdmission;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.protocol.StatusCause;
+import dev.portolan.api.schema.KindLookup;
+import dev.portolan.api.schema.KubeFedNames;
+import dev.portolan.api.security.UserIdentity;
+import dev.portolan.compat.kubefed.FederatedType;
+import dev.portolan.compat.kubefed.KubeFedCluster;
+import dev.portolan.compat.kubefed.KubeFedTranslator;
+import dev.portolan.compat.kubefed.Translation;
+import dev.portolan.model.access.AccessRequest;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The admission of KubeFed's objects. It makes the writes that an object stands for in a dry run as
+ * the caller, and records the caller as the object's author. Thread-safe; calls block.
+ */
+public final class KubeFedAdmission implements TranslationAdmission {
+    private final ResourceStore store;
+    private final KindLookup kinds;
+    private final RbacAuthorizer rbac;
+    private final ObjectClient.Transport transport;
+
+    public KubeFedAdmission(
+            ResourceStore store, KindLookup kinds, Function<ResourceRequest, ApiResponse> verbs) {
+        this.store = store;
+        this.kinds = kinds;
+        rbac = RbacAuthorizer.backedBy(store);
+        transport =
+                (kind, key, request) ->
+                        verbs.apply(
+                                new ResourceRequest(
+                                        kind, key.namespace(), key.name(), "", request));
+    }
+
+    /**
+     * Creates KubeFed's namespace for its first object, if the caller may create namespaces.
+     * KubeFed's installer creates it, so manifests take it for granted.
+     */
+    @Override
+    public void beforeCreate(UserIdentity caller, Namespace namespace) {
+        String name = KubeFedNames.SYSTEM_NAMESPACE.name();
+        if (!namespace.equals(KubeFedNames.SYSTEM_NAMESPACE)
+                || store.get(ResourceKey.of(ResourceType.NAMESPACES, name), ReadConsistency.LOCAL)
+                        .isPresent()
+                || !rbac.allows(
+                        caller,
+                        AccessRequest.Resource.of(
+                                "create", ResourceType.NAMESPACES, Namespace.NONE))) {
+            return;
+        }
+        try {
+            var _ =
+                    new ObjectClient(transport, false)
+                            .create(
+                                    caller,
+                                    kinds.byType(ResourceType.NAMESPACES).orElseThrow(),
+                                    Document.empty()
+                                            .edit(root ->
+                                                    root.putObject("metadata").put("name", name)));
+        } catch (ApiException e) {
+            if (!e.status().reason().equals("AlreadyExists")) {
+                throw e;
+            }
+        }
+    }
+
+    @Override
+    public Document admit(ObjectWrite write, Consumer<String> warnings) {
+        if (!KubeFedReconciler.handles(write.type())) {
+            return write.object();
+        }
+        Optional<Document> unchanged =
+                write.oldObject().filter(old -> !Authorship.passesOn(old, write.object()));
+        boolean isTerminating = Ownership.isTerminating(write.object());
+        if (unchanged.isEmpty() && !isTerminating) {
+            check(write, warnings);
+        }
+        write.oldObject()
+                .filter(old ->
+                        !old.at("metadata", "ownerReferences")
+                                .equals(write.object().at("metadata", "ownerReferences")))
+                .ifPresent(old -> admitDelete(write.caller(), write.type(), old));
+        return write.object()
+                .edit(root -> {
+                    unchanged.ifPresentOrElse(
+                            old -> Authorship.retain(root, old),
+                            () -> Authorship.set(root, write.caller()));
+                    if (!isTerminating
+                            && Ownership.needsFinalizer(write.type())
+                            && !Ownership.hasFinalizer(write.object(), Ownership.FINALIZER)) {
+                        root.withArray("/metadata/finalizers").add(Ownership.FINALIZER);
+                    }
+                });
+    }
+
+    @Override
+    public void admitDelete(UserIdentity caller, ResourceType type, Document object) {
+        if (!KubeFedReconciler.handles(type) || caller.equals(UserIdentity.GARBAGE_COLLECTOR)) {
+            return;
+        }
+        if (type.equals(KubeFedNames.PREFERENCES)) {
+            requireRightsOnTarget(caller, object);
+        } else if (Ownership.needsFinalizer(type)) {
+            dryRun(object, context(Map.of())).deleteAll(caller);
+        }
+    }
+
+    private void check(ObjectWrite write, Consumer<String> warnings) {
+        Document object = write.object();
+        UserIdentity caller = write.caller();
+        StoreContext context =
+                context(
+                        Map.of(
+                                new ResourceKey(write.type(), object.namespace(), object.name()),
+                                object));
+        if (write.type().group().equals(KubeFedNames.TYPES_GROUP)) {
+            checkFederated(object, caller, context, warnings);
+            return;
+        }
+        if (write.type().equals(KubeFedNames.CLUSTERS)) {
+            require(caller, "get", KubeFedCluster.tokenKey(object));
+            require(
+                    caller,
+                    write.oldObject().isEmpty() ? "create" : "patch",
+                    ResourceKey.of(ResourceType.MEMBER_CLUSTERS, object.name()));
+        }
+        Translation translation = translate(object, context, warnings);
+        NativeObjects natives = dryRun(object, context);
+        if (write.type().equals(KubeFedNames.CLUSTERS)) {
+            natives.conflict(translation)
+                    .ifPresentOrElse(warnings, () -> natives.write(translation.objects(), caller));
+        } else if (write.type().equals(KubeFedNames.TYPE_CONFIGS)) {
+            if (!object.namespace().equals(KubeFedNames.SYSTEM_NAMESPACE)) {
+                warnings.accept(
+                        "a FederatedTypeConfig takes effect only in the namespace "
+                                + KubeFedNames.SYSTEM_NAMESPACE);
+            }
+            natives.createMissing(translation.objects(), caller);
+        } else if (write.type().equals(KubeFedNames.PREFERENCES)) {
+            write.oldObject().ifPresent(old -> requireRightsOnTarget(caller, old));
+            requireRightsOnTarget(caller, object);
+            String plural = object.text("spec", "targetKind").toLowerCase(Locale.ROOT) + "s";
+            context.get(
+                            new ResourceKey(
+                                    new ResourceType(KubeFedNames.TYPES_GROUP, plural),
+                                    object.namespace(),
+                                    object.name()))
+                    .ifPresent(target -> checkFederated(target, caller, context, _ -> {}));
+        }
+    }
+
+    /** Accepts what depends on objects that may still be applied. The controller checks it then. */
+    private void checkFederated(
+            Document object, UserIdentity caller, StoreContext context, Consumer<String> warnings) {
+        if (FederatedType.of(object.kind(), context).isEmpty()) {
+            warnings.accept("no FederatedTypeConfig enables " + object.kind() + " yet");
+            return;
+        }
+        Translation translation = translate(object, context, warnings);
+        NativeObjects natives = dryRun(object, context);
+        Optional<String> unserved = natives.unservedKind(translation);
+        if (unserved.isPresent()) {
+            warnings.accept(unserved.get());
+            return;
+        }
+        natives.checkCopies(translation, caller);
+        try {
+            if (translation.policy().isEmpty()) {
+                natives.deleteAll(caller);
+            } else {
+                natives.conflict(translation)
+                        .ifPresentOrElse(
+                                warnings, () -> natives.writePlaced(translation, caller, caller));
+            }
+        } catch (ApiException e) {
+            throw Refusals.at("spec", object, e);
+        }
+        natives.warnings().forEach(warnings);
+    }
+
+    private static Translation translate(
+            Document object, StoreContext context, Consumer<String> warnings) {
+        Translation translation = KubeFedTranslator.translate(object, context);
+        translation
+                .failure()
+                .ifPresent(problem -> {
+                    throw Refusals.invalid(
+                            object,
+                            List.of(StatusCause.invalid(problem.field(), problem.message())));
+                });
+        translation.problems().forEach(problem -> warnings.accept(problem.toString()));
+        return translation;
+    }
+
+    /** A preference scales its target and changes its policy, even if they are created later. */
+    private void requireRightsOnTarget(UserIdentity caller, Document preference) {
+        ResourceType type =
+                preference.text("spec", "targetKind").equals("FederatedDeployment")
+                        ? ResourceType.DEPLOYMENTS
+                        : ResourceType.REPLICA_SETS;
+        require(caller, "patch", new ResourceKey(type, preference.namespace(), preference.name()));
+        require(
+                caller,
+                "patch",
+                new ResourceKey(ResourceType.PLACEMENT_POLICIES, preference.namespace(), ""));
+    }
+
+    private void require(UserIdentity caller, String verb, ResourceKey key) {
+        rbac.require(
+                caller,
+                AccessRequest.Resource.of(verb, key.type(), key.namespace()).withName(key.name()));
+    }
+
+    private StoreContext context(Map<ResourceKey, Document> pending) {
+        return new StoreContext(store, _ -> {}, pending);
+    }
+
+    private NativeObjects dryRun(Document owner, StoreContext context) {
+        return new NativeObjects(owner, context, kinds, new ObjectClient(transport, true));
+    }
+}

@@ -1,0 +1,59 @@
+package dev.portolan.compat.kubefed.sync;
+
+import dev.portolan.api.schema.KubeFedNames;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceType;
+
+/**
+ * The mark that ties a translated object to its KubeFed object: an owner reference, or an
+ * annotation where a cluster-scoped object stems from a namespaced one.
+ */
+final class Ownership {
+    static final String ANNOTATION = "portolan.dev/translated-from";
+
+    /** KubeFed's own finalizer, which exported objects have already. */
+    static final String FINALIZER = "kubefed.io/sync-controller";
+
+    private Ownership() {}
+
+    /** Returns true for the types whose translated objects are deleted with them. */
+    static boolean needsFinalizer(ResourceType type) {
+        return type.group().equals(KubeFedNames.TYPES_GROUP) || type.equals(KubeFedNames.CLUSTERS);
+    }
+
+    static boolean hasFinalizer(Document object, String finalizer) {
+        return object.items("metadata", "finalizers").stream()
+                .anyMatch(entry -> entry.asText().equals(finalizer));
+    }
+
+    static boolean isTerminating(Document object) {
+        return object.has("metadata", "deletionTimestamp");
+    }
+
+    static boolean isOwner(Document owner, Document object) {
+        return object.namespace().equals(owner.namespace())
+                ? object.items("metadata", "ownerReferences").stream()
+                        .anyMatch(reference -> reference.path("uid").asText().equals(owner.uid()))
+                : object.text("metadata", "annotations", ANNOTATION).equals(describe(owner));
+    }
+
+    static Document mark(Document owner, Document object) {
+        return object.edit(root -> {
+            if (object.namespace().equals(owner.namespace())) {
+                root.withArray("/metadata/ownerReferences")
+                        .addObject()
+                        .put("apiVersion", owner.apiVersion())
+                        .put("kind", owner.kind())
+                        .put("name", owner.name())
+                        .put("uid", owner.uid())
+                        .put("controller", true);
+            } else {
+                root.withObject("/metadata/annotations").put(ANNOTATION, describe(owner));
+            }
+        });
+    }
+
+    private static String describe(Document owner) {
+        return owner.kind() + " " + owner.namespace() + "/" + owner.name();
+    }
+}

@@ -1,0 +1,236 @@
+package dev.portolan.compat.migrate.karmada;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.compat.migrate.SourceField;
+import dev.portolan.model.override.ArgsOverride;
+import dev.portolan.model.override.MetadataOverride;
+import dev.portolan.model.override.PatchOperation;
+import dev.portolan.model.patch.JsonPatch;
+import dev.portolan.model.patch.PatchException;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Json;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * The translation of one of Karmada's override rules. Both systems apply images, arguments, labels,
+ * annotations and patches in this order. Where the result depends on the object, the templates of
+ * the input decide, and a finding says so.
+ */
+final class Overriders {
+    private static final String ADD = "add";
+    private static final String REMOVE = "remove";
+    private static final String REPLACE = "replace";
+
+    private Overriders() {}
+
+    /**
+     * @param rule holds {@code targetCluster} and {@code overriders}
+     * @param selected the templates of the input that the override policy selects
+     */
+    static List<OverridePolicy.Rule> translate(SourceField rule, List<Document> selected) {
+        SourceField overriders = rule.get("overriders");
+        ObjectNode header = Json.mapper().createObjectNode();
+        if (rule.get("targetCluster").isSet()) {
+            header.set("clusters", ClusterSelectors.affinity(rule.get("targetCluster")));
+        }
+        List<OverridePolicy.Rule> rules = new ArrayList<>();
+        ContainerOverriders.commandPatches(overriders.get("commandOverrider"), selected)
+                .forEach((object, patch) ->
+                        rules.add(
+                                new OverridePolicy.Rule(
+                                        rule,
+                                        header.deepCopy().set("jsonPatch", patch),
+                                        Optional.of(object))));
+        ObjectNode json = header.deepCopy();
+        setUnlessEmpty(
+                json,
+                "images",
+                ContainerOverriders.images(overriders.get("imageOverrider"), selected));
+        setUnlessEmpty(json, "args", args(overriders.get("argsOverrider")));
+        setUnlessEmpty(
+                json, "labels", metadata(overriders.get("labelsOverrider"), "labels", selected));
+        setUnlessEmpty(
+                json,
+                "annotations",
+                metadata(overriders.get("annotationsOverrider"), "annotations", selected));
+        overriders
+                .get("fieldOverrider")
+                .lostIfSet(
+                        "Portolan cannot patch JSON or YAML inside a string; replace the whole"
+                                + " string with jsonPatch");
+        setUnlessEmpty(json, "jsonPatch", plaintext(overriders.get("plaintext"), selected));
+        if (!json.equals(header)) {
+            rules.add(new OverridePolicy.Rule(rule, json, Optional.empty()));
+        }
+        return rules;
+    }
+
+    private static void setUnlessEmpty(ObjectNode rule, String field, JsonNode value) {
+        if (!value.isEmpty()) {
+            rule.set(field, value);
+        }
+    }
+
+    /** Returns the operator, or reports the overrider and returns empty. */
+    static Optional<String> operator(SourceField overrider, String... allowed) {
+        String operator = overrider.get("operator").text();
+        if (List.of(allowed).contains(operator)) {
+            return Optional.of(operator);
+        }
+        overrider.lost("the operator must be one of " + List.of(allowed));
+        return Optional.empty();
+    }
+
+    /** Returns true if Portolan accepts the translation, and otherwise reports the overrider. */
+    static boolean isValid(JsonNode translation, Class<?> type, SourceField overrider) {
+        try {
+            var _ = Json.read(translation, type);
+            return true;
+        } catch (DocumentException e) {
+            overrider.lost(e.problem());
+            return false;
+        }
+    }
+
+    private static ArrayNode args(SourceField overriders) {
+        ArrayNode args = Json.mapper().createArrayNode();
+        for (SourceField overrider : overriders.items()) {
+            operator(overrider, ADD, REMOVE)
+                    .ifPresent(operator -> {
+                        ObjectNode change =
+                                args.objectNode()
+                                        .put("container", overrider.get("containerName").text());
+                        change.set(operator, Json.array(overrider.get("value").texts()));
+                        if (isValid(change, ArgsOverride.class, overrider)) {
+                            args.add(change);
+                        }
+                    });
+        }
+        return args;
+    }
+
+    private static JsonNode metadata(
+            SourceField overriders, String field, List<Document> selected) {
+        Map<String, String> set = new TreeMap<>();
+        Set<String> removed = new TreeSet<>();
+        for (SourceField overrider : overriders.items()) {
+            operator(overrider, ADD, REMOVE, REPLACE)
+                    .ifPresent(operator ->
+                            overrider
+                                    .get("value")
+                                    .entries()
+                                    .forEach((written, value) -> {
+                                        // Earlier releases of Karmada needed the keys escaped as in
+                                        // a JSON pointer.
+                                        String key = written.replace("~1", "/");
+                                        String text = value.text();
+                                        if (!isValid(
+                                                Json.tree(Map.of(REMOVE, List.of(key))),
+                                                MetadataOverride.class,
+                                                value)) {
+                                            return;
+                                        }
+                                        if (operator.equals(REMOVE)) {
+                                            set.remove(key);
+                                            removed.add(key);
+                                        } else if (operator.equals(ADD)
+                                                || set.containsKey(key)
+                                                || (!removed.contains(key)
+                                                        && mayHaveKey(
+                                                                value, field, key, selected))) {
+                                            set.put(key, text);
+                                        }
+                                    }));
+        }
+        ObjectNode change = Json.mapper().createObjectNode();
+        setUnlessEmpty(change, "set", Json.tree(set));
+        setUnlessEmpty(change, REMOVE, Json.array(List.copyOf(removed)));
+        return change;
+    }
+
+    /**
+     * Karmada's {@code replace} skips an object without the key, and Portolan has no such operator.
+     */
+    private static boolean mayHaveKey(
+            SourceField entry, String field, String key, List<Document> selected) {
+        long count = selected.stream().filter(object -> object.has("metadata", field, key)).count();
+        if (count == 0 && !selected.isEmpty()) {
+            entry.changed(
+                    "is left out, because Karmada replaces only a key that exists, and no selected"
+                            + " object has it");
+            return false;
+        }
+        if (count == 0 || count < selected.size()) {
+            entry.changed("is now also added to the objects that lack the key");
+        }
+        return true;
+    }
+
+    private static ArrayNode plaintext(SourceField overriders, List<Document> selected) {
+        ArrayNode patch = Json.mapper().createArrayNode();
+        List<ObjectNode> copies =
+                overriders.isSet()
+                        ? selected.stream().map(Overriders::patchTarget).toList()
+                        : List.of();
+        for (SourceField overrider : overriders.items()) {
+            operator(overrider, ADD, REMOVE, REPLACE)
+                    .ifPresent(operator -> {
+                        ObjectNode operation =
+                                patch.objectNode()
+                                        .put("op", operator)
+                                        .put("path", overrider.get("path").text());
+                        JsonNode value = overrider.get("value").take();
+                        if (!operator.equals(REMOVE) && !value.isMissingNode()) {
+                            operation.set("value", value);
+                        }
+                        if (isValid(operation, PatchOperation.class, overrider)) {
+                            copies.forEach(copy -> tryOut(operation, copy, overrider));
+                            patch.add(operation);
+                        }
+                    });
+        }
+        return patch;
+    }
+
+    private static ObjectNode patchTarget(Document template) {
+        ObjectNode copy = template.mutableCopy();
+        Stream.of("labels", "annotations")
+                .forEach(field ->
+                        copy.withObjectProperty("metadata").putIfAbsent(field, copy.objectNode()));
+        return copy;
+    }
+
+    /**
+     * Karmada patches an object with its defaults, and Portolan the object as it was written. So
+     * the replacement of a field that is left to its default becomes an addition.
+     */
+    private static void tryOut(ObjectNode operation, ObjectNode copy, SourceField overrider) {
+        String path = operation.path("path").asText();
+        if (operation.path("op").asText().equals(REPLACE)
+                && copy.at(path).isMissingNode()
+                && copy.at(path.substring(0, path.lastIndexOf('/'))).isObject()) {
+            operation.put("op", ADD);
+        }
+        try {
+            JsonPatch.applyInPlace(copy, operation.deepCopy());
+        } catch (PatchException e) {
+            overrider.changed(
+                    "fails on %s %s unless an earlier rule creates the path; Portolan patches an object as you wrote it, without defaults"
+                            .formatted(
+                                    copy.path("kind").asText(),
+                                    copy.at("/metadata/name").asText()));
+        }
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * The implementation of {@code portolan dr}: plans, runs and reports recoveries of protected
- * applications through the Kubernetes API of the control cluster.
- */
-@NullMarked
-package dev.portolan.daemon.recovery;
-
-import org.jspecify.annotations.NullMarked;

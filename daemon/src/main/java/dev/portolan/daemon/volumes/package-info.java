@@ -1,5 +1,0 @@
-/** Connects the volume agent to a member's API server and to its node's network. */
-@NullMarked
-package dev.portolan.daemon.volumes;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,46 @@
+package dev.portolan.members.health;
+
+import dev.portolan.members.connect.ProbeLiveness;
+
+import java.util.Optional;
+
+/**
+ * The result of probing a member.
+ *
+ * @param ready empty until this leader has decided; the stored condition holds until then
+ * @param justRecovered true for a moment after the member has become Ready again
+ */
+public record MemberHealth(
+        Optional<Boolean> ready,
+        String reason,
+        String message,
+        ProbeLiveness liveness,
+        boolean justRecovered,
+        AgentHealth agent) {
+    public static final MemberHealth UNKNOWN =
+            new MemberHealth(
+                    Optional.empty(),
+                    "NotYetSeen",
+                    "the member has not been probed yet",
+                    ProbeLiveness.NOT_PROBED,
+                    false,
+                    AgentHealth.UNKNOWN);
+
+    public static MemberHealth of(
+            boolean ready, String reason, String message, ProbeLiveness liveness) {
+        return new MemberHealth(
+                Optional.of(ready), reason, message, liveness, false, AgentHealth.UNKNOWN);
+    }
+
+    /**
+     * Returns true if objects may be applied and deleted. Writes pause briefly after a recovery, so
+     * that replicas that the scheduler is about to reassign to the member are not deleted.
+     */
+    public boolean acceptsWrites() {
+        return ready.orElse(false) && !justRecovered;
+    }
+
+    public MemberHealth withAgent(AgentHealth newAgent) {
+        return new MemberHealth(ready, reason, message, liveness, justRecovered, newAgent);
+    }
+}

@@ -1,0 +1,136 @@
+package dev.portolan.members.informer;
+
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The memory budget of one member cluster's informer caches. Thread-safe.
+ *
+ * <p>Each namespace has a <i>share</i> of half the budget. Its usage is summed over all members,
+ * because their caches occupy the same heap. Beyond its share, a namespace is <i>truncated</i>: new
+ * and growing objects are not cached, so that other namespaces can still be observed. Truncation
+ * ends when the caller discards the caches and relists the member with a new budget.
+ */
+public final class InformerCacheBudget {
+    /**
+     * The overhead of an object's key, and of its map entries in the cache and in copies of the
+     * cache.
+     */
+    private static final int BYTES_PER_OBJECT = 256;
+
+    /**
+     * The divisor of the budget that gives each resource type's reserve. A type may fill its
+     * reserve even in a truncated namespace, so that a flood of pods does not hide Deployments or
+     * PersistentVolumeClaims. The reserve is split evenly among the members in which the namespace
+     * has cached objects.
+     */
+    private static final int RESERVED_FRACTION = 32;
+
+    private record Account(Namespace namespace, ResourceType type) {}
+
+    private final long maxBytes;
+    private final FleetCacheUsage fleetUsage;
+
+    // guarded by this
+    private final Map<Namespace, Long> bytesByNamespace = new HashMap<>();
+    private final Map<Account, Long> bytesByType = new HashMap<>();
+    private final Map<Namespace, Long> bytesAtTruncation = new HashMap<>();
+    private long usedBytes;
+
+    public enum Admission {
+        ACCEPTED,
+        NAMESPACE_FULL,
+        MEMBER_FULL
+    }
+
+    public InformerCacheBudget(long maxBytes, FleetCacheUsage fleetUsage) {
+        this.fleetUsage = fleetUsage;
+        this.maxBytes = maxBytes;
+    }
+
+    /**
+     * Charges a change to the budget if it fits; null means an absent object. Shrinking always
+     * fits.
+     */
+    public synchronized Admission tryReplace(
+            ResourceKey key, @Nullable Document before, @Nullable Document after) {
+        long growthBytes = bytes(key, after) - bytes(key, before);
+        if (growthBytes == 0) {
+            return Admission.ACCEPTED;
+        }
+        var account = new Account(key.namespace(), key.type());
+        if (growthBytes > 0 && exceedsShare(account, growthBytes)) {
+            bytesAtTruncation.merge(key.namespace(), bytesOf(key.namespace()), Math::max);
+            return Admission.NAMESPACE_FULL;
+        }
+        if (usedBytes + growthBytes > maxBytes) {
+            return Admission.MEMBER_FULL;
+        }
+        usedBytes += growthBytes;
+        fleetUsage.update(
+                key.namespace(), bytesOf(key.namespace()), bytesOf(key.namespace()) + growthBytes);
+        bytesByNamespace.merge(key.namespace(), growthBytes, InformerCacheBudget::sumUnlessZero);
+        bytesByType.merge(account, growthBytes, InformerCacheBudget::sumUnlessZero);
+        return Admission.ACCEPTED;
+    }
+
+    long maxBytes() {
+        return maxBytes;
+    }
+
+    /** Returns the namespaces for which the caches have dropped a change. */
+    public synchronized Set<Namespace> truncatedNamespaces() {
+        return Set.copyOf(bytesAtTruncation.keySet());
+    }
+
+    /**
+     * Returns true if the dropped objects may fit now: a truncated namespace has shrunk by a
+     * quarter in this member, or its total over all members is below a quarter of its share. The
+     * second threshold is low because a relist briefly empties one member's caches, and that dip
+     * should not make the other members relist too.
+     */
+    public synchronized boolean shouldRelist() {
+        return bytesAtTruncation.entrySet().stream()
+                .anyMatch(truncated ->
+                        bytesOf(truncated.getKey()) < truncated.getValue() * 3 / 4
+                                || fleetUsage.of(truncated.getKey()).bytes()
+                                        < namespaceShareBytes() / 4);
+    }
+
+    private boolean exceedsShare(Account account, long growthBytes) {
+        FleetCacheUsage.Usage usage = fleetUsage.of(account.namespace());
+        long reservedBytes = maxBytes / RESERVED_FRACTION / Math.max(1, usage.members());
+        return !account.namespace().isNone()
+                && usage.bytes() + growthBytes > namespaceShareBytes()
+                && bytesByType.getOrDefault(account, 0L) + growthBytes > reservedBytes;
+    }
+
+    private long namespaceShareBytes() {
+        return maxBytes / 2;
+    }
+
+    private long bytesOf(Namespace namespace) {
+        return bytesByNamespace.getOrDefault(namespace, 0L);
+    }
+
+    private static @Nullable Long sumUnlessZero(long first, long second) {
+        return first + second == 0 ? null : first + second;
+    }
+
+    private static long bytes(ResourceKey key, @Nullable Document object) {
+        return object == null
+                ? 0
+                : BYTES_PER_OBJECT
+                        + object.treeBytes()
+                        + key.name().length()
+                        + key.namespace().name().length();
+    }
+}

@@ -1,0 +1,166 @@
+package dev.portolan.members.informer;
+
+import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResourceBuilder;
+import io.fabric8.kubernetes.client.informers.cache.ItemStore;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * A store for a fabric8 informer that keeps only the needed fields of each object, within a memory
+ * budget. The informer adds objects while it reads a list page, so complete objects never pile up.
+ * Lookups by the informer return stubs with only a namespace and name. Thread-safe.
+ *
+ * <p>The store announces changes itself and hides them from the informer, whose queue for event
+ * handlers has no bound. The client reads the next event only after the store returns, which
+ * applies backpressure to a fast member.
+ */
+final class InformerStore implements ItemStore<GenericKubernetesResource> {
+    private static final int BYTES_PER_LISTED_KEY = 96;
+
+    private final ResourceType type;
+    private final InformerCacheBudget budget;
+    private final Function<GenericKubernetesResource, Optional<Document>> reducer;
+    private final BooleanSupplier isListing;
+    private final Runnable onChange;
+    private volatile PersistentMap<ResourceKey, Document> objects = PersistentMap.empty();
+    private volatile boolean overflowed;
+
+    // guarded by this
+    private boolean closed;
+    private long listedKeyBytes;
+
+    InformerStore(
+            ResourceType type,
+            InformerCacheBudget budget,
+            Function<GenericKubernetesResource, Optional<Document>> reducer,
+            BooleanSupplier isListing,
+            Runnable onChange) {
+        this.onChange = onChange;
+        this.type = type;
+        this.budget = budget;
+        this.reducer = reducer;
+        this.isListing = isListing;
+    }
+
+    /** Returns the current version. */
+    Map<ResourceKey, Document> objects() {
+        return objects;
+    }
+
+    /** Returns true if the member's budget was exceeded. The store then ignores all changes. */
+    boolean hasOverflowed() {
+        return overflowed;
+    }
+
+    /** Releases the budget, and ignores all later changes. */
+    synchronized void close() {
+        if (!closed) {
+            closed = true;
+            objects.forEach((key, object) -> budget.tryReplace(key, object, null));
+        }
+    }
+
+    @Override
+    public String getKey(GenericKubernetesResource object) {
+        String namespace = object.getMetadata().getNamespace();
+        return (namespace == null ? "" : namespace) + "/" + object.getMetadata().getName();
+    }
+
+    /** Returns the object as its own predecessor, so that the informer queues no event. */
+    @Override
+    public GenericKubernetesResource put(String key, GenericKubernetesResource object) {
+        store(key, object);
+        onChange.run();
+        return object;
+    }
+
+    private synchronized void store(String key, GenericKubernetesResource object) {
+        // Until a list ends, the informer holds its keys, also those of objects that are dropped
+        // here.
+        listedKeyBytes =
+                isListing.getAsBoolean() ? listedKeyBytes + BYTES_PER_LISTED_KEY + key.length() : 0;
+        if (listedKeyBytes > budget.maxBytes()) {
+            overflowed = true;
+        }
+        replace(parseKey(key), reducer.apply(object).orElse(null));
+    }
+
+    /** Returns null, so that the informer queues no event. */
+    @Override
+    public @Nullable GenericKubernetesResource remove(String key) {
+        boolean wasCached = objects.containsKey(parseKey(key));
+        replace(parseKey(key), null);
+        if (wasCached) {
+            onChange.run();
+        }
+        return null;
+    }
+
+    @Override
+    public @Nullable GenericKubernetesResource get(String key) {
+        return objects.containsKey(parseKey(key)) ? nameOnlyObject(parseKey(key)) : null;
+    }
+
+    @Override
+    public Stream<String> keySet() {
+        return values().map(this::getKey);
+    }
+
+    @Override
+    public Stream<GenericKubernetesResource> values() {
+        return objects.keySet().stream().map(InformerStore::nameOnlyObject);
+    }
+
+    @Override
+    public int size() {
+        return objects.size();
+    }
+
+    @Override
+    public boolean isFullState() {
+        return false;
+    }
+
+    /**
+     * Stores an object, or removes it if it is null. If only its namespace is over budget, the
+     * change is dropped and the store stays usable.
+     */
+    private synchronized void replace(ResourceKey key, @Nullable Document object) {
+        if (closed || overflowed) {
+            return;
+        }
+        switch (budget.tryReplace(key, objects.get(key), object)) {
+            case ACCEPTED -> objects = objects.updated(key, Optional.ofNullable(object));
+            case NAMESPACE_FULL -> {}
+            case MEMBER_FULL -> overflowed = true;
+        }
+    }
+
+    private ResourceKey parseKey(String key) {
+        int slash = key.indexOf('/');
+        return new ResourceKey(
+                type, Namespace.of(key.substring(0, slash)), key.substring(slash + 1));
+    }
+
+    private static GenericKubernetesResource nameOnlyObject(ResourceKey key) {
+        return new GenericKubernetesResourceBuilder()
+                .withNewMetadata()
+                .withNamespace(key.namespace().name())
+                .withName(key.name())
+                .endMetadata()
+                .build();
+    }
+}

@@ -1,0 +1,155 @@
+package dev.portolan.members.informer;
+
+import dev.portolan.members.connect.MemberClientFactory;
+import dev.portolan.members.connect.MemberConnection;
+import dev.portolan.members.connect.ProbeFailure;
+import dev.portolan.members.connect.RemediationHints;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * A set of informer caches of one member, at most one for each type. One thread at a time starts
+ * them; any thread may read.
+ */
+public final class MemberWatches implements AutoCloseable {
+    /** The effect of a failed first list on snapshots. */
+    public enum SyncRequirement {
+        /** Snapshots wait until the list succeeds. */
+        REQUIRED,
+        /** Snapshots wait, unless the member answers 403 or 404. */
+        UNLESS_DENIED,
+        /** Snapshots go on without the type, so one broken kind does not block the member. */
+        OPTIONAL
+    }
+
+    private record Entry(ResourceWatch watch, SyncRequirement requirement) {
+        boolean isRequired() {
+            return requirement == SyncRequirement.REQUIRED
+                    || (requirement == SyncRequirement.UNLESS_DENIED && !watch.isDenied());
+        }
+
+        boolean isSyncedOrSkippable() {
+            return watch.isSynced() || (!isRequired() && watch.hasFailed());
+        }
+    }
+
+    private final MemberConnection connection;
+    private final FleetCacheUsage fleetUsage;
+    private volatile InformerCacheBudget budget;
+    private final Map<ResourceType, Entry> watches = new ConcurrentHashMap<>();
+    private final Set<ResourceType> requestedTypes = ConcurrentHashMap.newKeySet();
+
+    public MemberWatches(MemberConnection connection, FleetCacheUsage fleetUsage) {
+        this.connection = connection;
+        this.fleetUsage = fleetUsage;
+        this.budget =
+                new InformerCacheBudget(MemberClientFactory.MEMORY_PER_MEMBER_BYTES, fleetUsage);
+    }
+
+    /**
+     * Starts to watch a type, unless it is watched already or the member does not serve it.
+     *
+     * @param onChange called after every change; must not block
+     */
+    public void watch(
+            ResourceType type,
+            ResourceWatch.Scope scope,
+            SyncRequirement requirement,
+            Runnable onChange) {
+        requestedTypes.add(type);
+        if (watches.containsKey(type)) {
+            return;
+        }
+        connection
+                .catalog()
+                .find(type)
+                .ifPresent(resource -> {
+                    var watch = new ResourceWatch(connection, resource, scope, budget, onChange);
+                    watches.put(type, new Entry(watch, requirement));
+                    watch.start();
+                });
+    }
+
+    /** Returns true if a watch has ended because the caches exceeded their memory budget. */
+    public boolean hasOverflowed() {
+        return watches.values().stream().anyMatch(entry -> entry.watch().hasOverflowed());
+    }
+
+    public InformerCacheBudget budget() {
+        return budget;
+    }
+
+    /** Stops the watches of types that the member no longer serves. */
+    public void dropUnserved() {
+        watches.forEach((type, entry) -> {
+            if (connection.catalog().find(type).isEmpty()) {
+                watches.remove(type);
+                entry.watch().stop();
+            }
+        });
+    }
+
+    /** Returns the synced caches, and records the reason for each type that cannot be listed. */
+    public MemberSnapshot snapshot() {
+        Map<ResourceType, Map<ResourceKey, Document>> objects = new HashMap<>();
+        Map<ResourceType, String> unwatchable = new HashMap<>();
+        boolean synced =
+                !watches.isEmpty()
+                        && watches.values().stream().allMatch(Entry::isSyncedOrSkippable);
+        for (ResourceType type : requestedTypes) {
+            Entry entry = watches.get(type);
+            if (entry == null) {
+                unwatchable.put(type, RemediationHints.notServed(type.toString()));
+            } else if (entry.watch().isSynced()) {
+                objects.put(type, entry.watch().objects());
+            } else {
+                entry.watch()
+                        .listFailure()
+                        .ifPresent(failure ->
+                                unwatchable.put(
+                                        type,
+                                        failure.reason() == ProbeFailure.Reason.Forbidden
+                                                ? RemediationHints.withHint(403, failure.detail())
+                                                : failure.message()));
+            }
+        }
+        return new MemberSnapshot(objects, synced, unwatchable);
+    }
+
+    /** Returns true if an object is in a cache. */
+    public boolean contains(ResourceKey key) {
+        Entry entry = watches.get(key.type());
+        return entry != null && entry.watch().objects().containsKey(key);
+    }
+
+    /** Copies the cache of one type. */
+    public List<Document> all(ResourceType type) {
+        Entry entry = watches.get(type);
+        return entry == null ? List.of() : List.copyOf(entry.watch().objects().values());
+    }
+
+    /** Returns the failure to list a required type, if any. */
+    public Optional<ProbeFailure> listFailure() {
+        return watches.values().stream()
+                .filter(Entry::isRequired)
+                .flatMap(entry -> entry.watch().listFailure().stream())
+                .findFirst();
+    }
+
+    /** Stops and forgets all watches; {@link #watch} may start them again. */
+    @Override
+    public void close() {
+        watches.values().forEach(entry -> entry.watch().stop());
+        watches.clear();
+        requestedTypes.clear();
+        budget = new InformerCacheBudget(budget.maxBytes(), fleetUsage);
+    }
+}

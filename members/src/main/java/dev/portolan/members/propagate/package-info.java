@@ -1,8 +1,0 @@
-/**
- * The controllers that write to member clusters: the copies of templates, the objects that Portolan
- * derives, and the conditions of ServiceExports.
- */
-@NullMarked
-package dev.portolan.members.propagate;
-
-import org.jspecify.annotations.NullMarked;

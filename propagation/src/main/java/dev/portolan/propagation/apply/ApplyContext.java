@@ -1,0 +1,57 @@
+package dev.portolan.propagation.apply;
+
+import dev.portolan.model.cluster.AdoptionScope;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The inputs from which {@link ApplyPlanner} plans the writes to one member cluster. Immutable.
+ *
+ * @param derivedObjects the objects that Portolan generates for the member, with federation label
+ *     and digest
+ * @param liveObjects the member's objects that this federation manages
+ * @param replicaCounts the replica counts of each workload in all Ready members
+ * @param adoption the objects that may be taken over
+ * @param controls the controls under which {@link ControlledPlanner} revises the plan
+ */
+public record ApplyContext(
+        MemberCluster cluster,
+        DesiredState desiredState,
+        Map<ResourceKey, Document> derivedObjects,
+        Map<ResourceKey, Document> liveObjects,
+        Map<ResourceKey, Map<ClusterName, MemberReplicaCounts>> replicaCounts,
+        MemberFacts facts,
+        AdoptionScope adoption,
+        PropagationControls controls) {
+    public ApplyContext {
+        derivedObjects = PersistentMap.copyOf(derivedObjects);
+        liveObjects = PersistentMap.copyOf(liveObjects);
+        replicaCounts = PersistentMap.copyOf(replicaCounts);
+    }
+
+    public ClusterName member() {
+        return cluster.name();
+    }
+
+    boolean isPlacedHere(ResourceKey key) {
+        return desiredState.membersOf(key).contains(member());
+    }
+
+    ApplyContext withLiveObject(ResourceKey key, Optional<Document> live) {
+        return new ApplyContext(
+                cluster,
+                desiredState,
+                derivedObjects,
+                PersistentMap.copyOf(liveObjects).updated(key, live),
+                replicaCounts,
+                facts,
+                adoption,
+                controls);
+    }
+}

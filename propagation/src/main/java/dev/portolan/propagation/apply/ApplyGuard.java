@@ -1,0 +1,111 @@
+package dev.portolan.propagation.apply;
+
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.connect.MemberConnection;
+import dev.portolan.model.cluster.AdoptionScope;
+import dev.portolan.model.cluster.WorkloadAdoption;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceType;
+
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides whether an apply may overwrite an existing object in a member cluster. An object of this
+ * federation (this control cluster and its members) is overwritten unless it has a newer revision.
+ * Any other object must be released for adoption by an annotation, except that fields may be added
+ * to a Namespace or default ServiceAccount that no federation manages. Pure.
+ *
+ * @param adoption the objects that the MemberCluster allows adopting
+ */
+record ApplyGuard(CopyPlan.Apply apply, AdoptionScope adoption)
+        implements MemberConnection.WriteGuard {
+    private static final String ADOPTION_HINT =
+            WorkloadAdoption.ANNOTATION + "=true to take it over";
+
+    @Override
+    public Optional<String> reasonToRefuse(Document existing) {
+        if (isPod() && existing.has("metadata", "deletionTimestamp")) {
+            return Optional.of("waits until an earlier Pod of the same name has terminated");
+        }
+        if (ManagedMetadata.haveSameFederation(existing, apply.body())) {
+            return checkRevision(existing, apply.body());
+        }
+        String owner = existing.labels().get(ManagedMetadata.FEDERATION);
+        if (WorkloadAdoption.isAllowedBy(existing)
+                || (owner == null ? adoption.selects(existing) : adoption.otherFederations())) {
+            return Optional.empty();
+        }
+        if (owner != null) {
+            return Optional.of(
+                    "exists and belongs to federation "
+                            + owner
+                            + "; annotate the MemberCluster with "
+                            + ADOPTION_HINT);
+        }
+        if (!ManagedMetadata.isShared(apply.key())) {
+            return Optional.of(
+                    "exists and is not managed by this federation; annotate " + ADOPTION_HINT);
+        }
+        Set<String> conflicts = DriftDetector.conflictingPaths(apply.body(), existing);
+        return conflicts.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "has its own value at "
+                                + String.join(", ", conflicts)
+                                + "; annotate it in the member with "
+                                + ADOPTION_HINT);
+    }
+
+    /**
+     * Forces a shared object, such as a Namespace, only if it is released for adoption. The
+     * federation label alone does not transfer its ownership.
+     */
+    @Override
+    public boolean mayForce(Document existing) {
+        return !ManagedMetadata.isShared(apply.key())
+                || WorkloadAdoption.isAllowedBy(existing)
+                || adoption.selects(existing);
+    }
+
+    private static Optional<String> checkRevision(Document existing, Document body) {
+        return ManagedMetadata.revision(body)
+                .flatMap(desiredRevision ->
+                        ManagedMetadata.revision(existing)
+                                .filter(liveRevision -> liveRevision.isAfter(desiredRevision))
+                                .map(liveRevision ->
+                                        "the member has revision "
+                                                + liveRevision
+                                                + ", which is newer than "
+                                                + desiredRevision));
+    }
+
+    /**
+     * Keeps the replica count of an autoscaler. Omitting the field would reset it to 1 while
+     * Portolan is its only manager. A count of 0 is replaced, because it turns the autoscaler off.
+     * If the member's share (the replicas that the scheduler assigns to it) grows above the count,
+     * it replaces the count once, so that moved replicas start here.
+     */
+    @Override
+    public Document retainMemberFields(Document body, Document existing) {
+        return IgnoredFields.retain(
+                retainReplicasOrPodSpec(body, existing), existing, apply.ignored());
+    }
+
+    private Document retainReplicasOrPodSpec(Document body, Document existing) {
+        if (isPod()) {
+            return PodUpdates.over(existing, body);
+        }
+        int replicas = existing.at("spec", "replicas").asInt();
+        int share = body.at("spec", "replicas").asInt();
+        boolean shareGrew =
+                share > replicas && share > ManagedMetadata.share(existing).orElse(share);
+        return apply.autoscaled() && replicas > 0 && !shareGrew
+                ? body.edit(root -> root.withObject("/spec").put("replicas", replicas))
+                : body;
+    }
+
+    private boolean isPod() {
+        return apply.key().type().equals(ResourceType.PODS);
+    }
+}

@@ -1,0 +1,310 @@
+package dev.portolan.propagation.apply;
+
+import dev.portolan.members.FederationUid;
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.policy.OverrideResult;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.JobOutcome;
+
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Compares the desired state of one object with its copy in a member cluster, and plans an apply or
+ * a delete. Deterministic; an instance makes one plan.
+ *
+ * <p>A <i>template</i> is an object in the control cluster, a <i>copy</i> is its counterpart in the
+ * member, and a <i>share</i> is the number of replicas assigned to the member. <i>Derived</i>
+ * objects, such as service imports, have no template. While a workload moves away, its copy scales
+ * down only as replicas become ready elsewhere.
+ */
+final class ApplyPlanner {
+    /**
+     * The inputs of one plan.
+     *
+     * @param driftBaseline the field paths that the member's API server changed when the object was
+     *     applied; they do not count as drift
+     * @param namespaceHolds the holds of all copies in the object's namespace
+     */
+    record Input(
+            ResourceKey key,
+            ApplyContext context,
+            Optional<Set<String>> driftBaseline,
+            Set<DependencyHold> namespaceHolds) {
+        Optional<Document> live() {
+            return Optional.ofNullable(context.liveObjects().get(key));
+        }
+    }
+
+    private final FederationUid federation;
+    private final OverrideBudget budget;
+    private final Input input;
+    private final ResourceKey key;
+    private final ApplyContext context;
+    private final Optional<Document> live;
+
+    private Optional<CopyPlan.Apply> apply = Optional.empty();
+    private boolean deletes;
+    private Optional<String> waiting = Optional.empty();
+    private Optional<Set<String>> newDriftBaseline = Optional.empty();
+    private final Set<DependencyHold> holds = EnumSet.noneOf(DependencyHold.class);
+
+    ApplyPlanner(FederationUid federation, OverrideBudget budget, Input input) {
+        this.federation = federation;
+        this.budget = budget;
+        this.input = input;
+        key = input.key();
+        context = input.context();
+        live = input.live();
+    }
+
+    CopyPlan plan() {
+        boolean isPlacedHere = context.isPlacedHere(key);
+        if (!isPlacedHere) {
+            budget.release(key);
+        }
+        context.desiredState()
+                .byKey()
+                .find(key)
+                .filter(_ -> isPlacedHere || live.isPresent())
+                .ifPresent(this::planIsolated);
+        if (!isPlacedHere && context.desiredState().isPrerequisite(key, context.member())) {
+            context.desiredState()
+                    .templates()
+                    .apply(key)
+                    .filter(this::isNeededAsPrerequisite)
+                    .ifPresent(template ->
+                            applyIfChanged(new DesiredObject(template, 0, Map.of()), 0));
+        }
+        Document derived = context.derivedObjects().get(key);
+        if (derived != null) {
+            applyIfChanged(derived);
+        } else if (!isPlacedHere && waiting.isEmpty()) {
+            live.ifPresent(this::planOrphan);
+        }
+        return new CopyPlan(apply, deletes, waiting, newDriftBaseline, Optional.empty(), holds);
+    }
+
+    /**
+     * If planning fails, or the object's namespace exceeds its share of the leader's memory, the
+     * object waits. Its copy stays, and its Placement shows the reason.
+     */
+    private void planIsolated(DesiredObject desired) {
+        if (context.desiredState().holds().oversized().contains(key.namespace())) {
+            waitFor(NamespaceHolds.OVERSIZED_MESSAGE);
+            return;
+        }
+        try {
+            planDesired(desired.in(context.member()));
+        } catch (OverrideFailure e) {
+            holds.add(DependencyHold.OVERRIDE_FAILS);
+            waitFor(String.valueOf(e.getMessage()));
+        } catch (RuntimeException e) {
+            waitFor("is set aside: " + e);
+        }
+    }
+
+    private void planDesired(DesiredObject desired) {
+        int replicas =
+                desired.isWorkload()
+                        ? WorkloadMoveRule.replicasToRun(desired, context.member(), replicaCounts())
+                        : 0;
+        if (live.filter(copy -> JobRunOnceRule.isObsolete(key, copy, context)).isPresent()) {
+            deletes = true;
+            waitFor(
+                    "replaces an earlier "
+                            + desired.template().content().kind()
+                            + " of the same name");
+        } else if (context.isPlacedHere(key)) {
+            reasonNotToApply(desired)
+                    .ifPresentOrElse(this::waitFor, () -> applyIfChanged(desired, replicas));
+        } else if (replicas > 0 && !JobOutcome.appliesTo(key.type())) {
+            holds.add(DependencyHold.DRAINING);
+            waitFor("will be removed when its replicas in other members are ready");
+            applyIfChanged(desired, replicas);
+        }
+    }
+
+    private Map<ClusterName, MemberReplicaCounts> replicaCounts() {
+        return context.replicaCounts().getOrDefault(key, Map.of());
+    }
+
+    private Optional<String> reasonNotToApply(DesiredObject desired) {
+        MemberFacts facts = context.facts();
+        if (!facts.syncedTypes().contains(key.type())
+                && !facts.unwatchableTypes().containsKey(key.type())) {
+            return Optional.of("waits for the initial list of " + key.type() + " from the member");
+        }
+        if (live.isEmpty() && JobOutcome.appliesTo(key.type())) {
+            return JobRunOnceRule.reasonNotToStart(desired, context);
+        }
+        Revision revision = desired.template().revision();
+        return WorkloadMoveRule.blockingMember(desired, context.member(), replicaCounts())
+                .filter(_ -> live.map(ClaimRetention::isStopped).orElse(true))
+                .map(writer ->
+                        "waits until the copy in "
+                                + writer
+                                + " has stopped, since it writes to volumes")
+                .or(() ->
+                        live.flatMap(ManagedMetadata::revision)
+                                .filter(theirs -> theirs.isAfter(revision))
+                                .map(theirs ->
+                                        "the member has revision "
+                                                + theirs
+                                                + ", which is newer than "
+                                                + revision));
+    }
+
+    /** A Namespace is written only if it has labels or annotations to add or remove. */
+    private boolean isNeededAsPrerequisite(StoredObject template) {
+        if (live.isPresent()) {
+            return true;
+        }
+        return key.type().equals(ResourceType.NAMESPACES)
+                ? !TemplateSanitizer.isBareNamespace(template.content())
+                : CustomKindRule.isUnserved(ResourceType.parse(key.name()), context);
+    }
+
+    private void applyIfChanged(DesiredObject desired, int replicas) {
+        // With unknown overrides, writing the bare template would restart the pods just before the
+        // next decision.
+        if (desired.pins().isHeld()
+                || (desired.overrides().unknown()
+                        && live.filter(ManagedMetadata::isOverridden).isPresent())) {
+            return;
+        }
+        // Render an autoscaled workload with its assigned replicas, so that autoscaling changes no
+        // digest and causes no apply.
+        int manifestReplicas =
+                context.facts().autoscalers().containsKey(key)
+                        ? desired.shares().getOrDefault(context.member(), replicas)
+                        : replicas;
+        try {
+            applyIfChanged(render(desired, manifestReplicas));
+        } catch (OverrideFailure e) {
+            apply =
+                    live.flatMap(copy ->
+                            LastCopyRule.plan(desired, replicas, copy, context, federation));
+            throw e;
+        }
+    }
+
+    private Document render(DesiredObject desired, int replicas) {
+        var rendered =
+                new ManifestCache(federation)
+                        .renderAndMeasure(desired, context.cluster(), replicas);
+        if (!budget.tryUse(key, rendered.growthBytes())) {
+            throw new OverrideFailure(
+                    new OverrideResult.Failed(
+                            desired.overrides()
+                                    .variantFor(context.cluster())
+                                    .rules()
+                                    .getLast()
+                                    .name(),
+                            context.member(),
+                            "overrides add too much to the objects of this namespace; move large"
+                                    + " values into the templates"));
+        }
+        return rendered.body();
+    }
+
+    private void applyIfChanged(Document body) {
+        boolean autoscaled =
+                context.facts().autoscalers().containsKey(key)
+                        && body.at("spec", "replicas").asInt() > 0;
+        Optional<String> reason =
+                live.isEmpty()
+                        ? Optional.of(CopyPlan.Apply.NEW)
+                        : reasonToApply(body, live.get(), autoscaled);
+        apply = reason.map(text -> new CopyPlan.Apply(key, body, text, live, autoscaled));
+    }
+
+    /**
+     * Returns a reason if the manifest has changed or the live object has drifted from it. A new
+     * leader has no drift baseline, so it ignores only the zero values that API servers drop.
+     */
+    private Optional<String> reasonToApply(Document body, Document copy, boolean autoscaled) {
+        if (!ManagedMetadata.contentDigest(copy).equals(ManagedMetadata.contentDigest(body))) {
+            return Optional.of(CopyPlan.Apply.CHANGED);
+        }
+        Set<String> drift = DriftDetector.differingPaths(body, copy);
+        if (input.driftBaseline().isEmpty() && !drift.isEmpty()) {
+            newDriftBaseline = Optional.of(DriftDetector.droppedZeroPaths(body, copy));
+        }
+        DriftDetector.removeExcused(
+                drift, key, newDriftBaseline.or(input::driftBaseline).orElse(Set.of()), autoscaled);
+        return drift.isEmpty()
+                ? Optional.empty()
+                : Optional.of("was changed in the member at " + String.join(", ", drift));
+    }
+
+    /** Plans a copy that is no longer placed on this member. */
+    private void planOrphan(Document copy) {
+        if (context.desiredState().holds().unreadable().contains(key.namespace())) {
+            waitFor(NamespaceHolds.UNREADABLE_MESSAGE);
+        } else if (ClaimRetention.forbidsDelete(key, copy, context)) {
+            // Kubernetes would delete the StatefulSet's claims with it, so only stop its pods.
+            waitFor(ClaimRetention.REASON);
+            if (!ClaimRetention.isStopped(copy)) {
+                apply =
+                        Optional.of(
+                                new CopyPlan.Apply(
+                                        key,
+                                        ClaimRetention.stoppedManifest(copy, federation),
+                                        ClaimRetention.REASON,
+                                        live,
+                                        false));
+            }
+        } else {
+            waiting = reasonToKeepOrphan(copy);
+            deletes = waiting.isEmpty();
+        }
+    }
+
+    private Optional<String> reasonToKeepOrphan(Document copy) {
+        if (ManagedMetadata.isShared(key)) {
+            return Optional.of(
+                    "is not deleted, because other users of the member may depend on it");
+        }
+        if (key.type().equals(ResourceType.CUSTOM_RESOURCE_DEFINITIONS)) {
+            return Optional.of("is not deleted, because all objects of its kind would go with it");
+        }
+        if (ManagedMetadata.isImport(copy)) {
+            return Optional
+                    .empty(); // a stale EndpointSlice would send traffic to pods that are gone
+        }
+        if (JobRunOnceRule.isRetained(key, copy, context)) {
+            return Optional.of("has finished and stays until the " + copy.kind() + " is deleted");
+        }
+        boolean hasTemplate = context.desiredState().templateExists(key);
+        if (key.type().equals(ResourceType.VOLUME_CLAIMS) && hasTemplate) {
+            return Optional.of("keeps its data until the claim is deleted from the federation");
+        }
+        if (key.type().equals(ResourceType.VOLUMES) && hasTemplate) {
+            return Optional.of("keeps its data until the volume is deleted from the federation");
+        }
+        if (!DesiredObject.isWorkload(key.type())
+                && !context.replicaCounts().containsKey(key)
+                && input.namespaceHolds().contains(DependencyHold.DRAINING)) {
+            return Optional.of("is kept until the workloads of its namespace have moved");
+        }
+        if (Placement.CONFIGURATION_TYPES.contains(key.type())
+                && hasTemplate
+                && input.namespaceHolds().contains(DependencyHold.OVERRIDE_FAILS)) {
+            return Optional.of("is kept while an override in its namespace fails");
+        }
+        return Optional.empty();
+    }
+
+    private void waitFor(String reason) {
+        waiting = Optional.of(reason);
+    }
+}

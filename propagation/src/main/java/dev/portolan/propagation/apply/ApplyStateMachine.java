@@ -1,0 +1,230 @@
+package dev.portolan.propagation.apply;
+
+import dev.portolan.members.FederationUid;
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.MembersOptions;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ImmutableCopy;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.propagation.apply.CopyState.Failure;
+import dev.portolan.propagation.apply.CopyState.RecentWrite;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Advances the {@link CopyState} of the objects in one member. It adds backoff to each plan, and
+ * remembers recent writes so that a lagging informer cache does not cause them to be repeated. No
+ * I/O; thread-safe.
+ */
+public final class ApplyStateMachine {
+    private static final Duration MAX_WATCH_LAG = Duration.ofSeconds(5);
+
+    private final FederationUid federation;
+    private final MembersOptions options;
+    private final OverrideBudget budget = new OverrideBudget();
+
+    public ApplyStateMachine(FederationUid federation, MembersOptions options) {
+        this.federation = federation;
+        this.options = options;
+    }
+
+    /**
+     * @param plan has a write only if that is due
+     */
+    public record Step(CopyState state, CopyPlan plan) {}
+
+    /** The result of a write. */
+    public sealed interface Result {}
+
+    public record Applied(CopyPlan.Apply apply, Document live) implements Result {}
+
+    /**
+     * @param live the copy after the patch; empty if it is gone
+     */
+    public record Patched(CopyPlan.Apply patch, Optional<Document> live) implements Result {}
+
+    public record Deleted() implements Result {}
+
+    public record Failed(String contentDigest, String message) implements Result {}
+
+    /**
+     * @param namespaceHolds the holds of all copies in the object's namespace
+     */
+    public Step plan(
+            ResourceKey key,
+            CopyState state,
+            ApplyContext observed,
+            Set<DependencyHold> namespaceHolds,
+            Instant now) {
+        Optional<Document> cached = Optional.ofNullable(observed.liveObjects().get(key));
+        Optional<RecentWrite> recentWrite =
+                state.recentWrite()
+                        .filter(write ->
+                                now.isBefore(write.expiresAt()) && !isShownBy(cached, write));
+        ApplyContext context =
+                recentWrite
+                        .map(write -> observed.withLiveObject(key, write.live()))
+                        .orElse(observed);
+        var input = new ApplyPlanner.Input(key, context, state.driftBaseline(), namespaceHolds);
+        CopyPlan plan =
+                new ControlledPlanner(input, new ApplyPlanner(federation, budget, input).plan())
+                        .revise();
+
+        // An empty baseline makes later differences drift, even if they look like a dropped zero
+        // value.
+        Optional<Set<String>> baseline =
+                plan.newDriftBaseline()
+                        .or(state::driftBaseline)
+                        .or(() ->
+                                plan.waiting().isEmpty() ? Optional.of(Set.of()) : Optional.empty())
+                        .filter(_ -> input.live().isPresent());
+        Optional<String> autoscaler =
+                Optional.ofNullable(context.facts().autoscalers().get(key))
+                        .filter(_ ->
+                                cached.isPresent()
+                                        && context.desiredState().byKey().containsKey(key));
+        Optional<Failure> failure = state.failure().filter(_ -> plan.writes());
+        String digest =
+                plan.apply().map(apply -> ManagedMetadata.contentDigest(apply.body())).orElse("");
+        boolean backsOff =
+                failure.filter(last ->
+                                last.contentDigest().equals(digest) && now.isBefore(last.retryAt()))
+                        .isPresent();
+        return new Step(
+                new CopyState(
+                        failure,
+                        baseline,
+                        recentWrite,
+                        plan.waiting(),
+                        plan.finding(),
+                        plan.holds(),
+                        autoscaler),
+                backsOff ? plan.withoutWrite() : plan);
+    }
+
+    private static boolean isShownBy(Optional<Document> cached, RecentWrite write) {
+        boolean sameContent =
+                cached.map(ManagedMetadata::contentDigest)
+                                .equals(write.live().map(ManagedMetadata::contentDigest))
+                        && cached.map(Document::uid).equals(write.live().map(Document::uid));
+        // The status of an import is a second write, which the watch shows later.
+        boolean sameStatus =
+                cached.filter(ManagedMetadata::isImport)
+                        .map(object -> object.at("status"))
+                        .equals(
+                                write.live()
+                                        .filter(ManagedMetadata::isImport)
+                                        .map(object -> object.at("status")));
+        boolean stale = cached.isPresent() && cached.equals(write.replaced());
+        return sameContent && sameStatus && !stale;
+    }
+
+    /**
+     * Returns the failure of an apply that must not be tried. An object that cannot be watched
+     * could never be deleted again, and pods must not start before their namespace has its labels.
+     *
+     * @param failures returns the message of an object's last write, if that has failed
+     */
+    public static Optional<Result> checkPrerequisites(
+            CopyPlan.Apply apply,
+            ApplyContext context,
+            Function<ResourceKey, Optional<String>> failures) {
+        ResourceKey key = apply.key();
+        return CustomKindRule.obstacle(key.type(), context, failures)
+                .or(() ->
+                        failures.apply(
+                                        ResourceKey.of(
+                                                ResourceType.NAMESPACES, key.namespace().name()))
+                                .filter(_ -> !context.derivedObjects().containsKey(key))
+                                .map(failure ->
+                                        "waits for namespace " + key.namespace() + ": " + failure))
+                .map(message -> new Failed(ManagedMetadata.contentDigest(apply.body()), message));
+    }
+
+    /** Returns the state after a write. */
+    public CopyState record(CopyState state, Result result, Instant now) {
+        return switch (result) {
+            case Patched(CopyPlan.Apply patch, Optional<Document> live) ->
+                    written(
+                            state,
+                            state.driftBaseline(),
+                            live.filter(_ -> patch.verb() != CopyPlan.Verb.RELEASE),
+                            patch.cached(),
+                            now);
+            case Applied(CopyPlan.Apply apply, Document live) -> {
+                Set<String> differing = DriftDetector.differingPaths(apply.body(), live);
+                if (apply.autoscaled()) {
+                    differing.remove(DriftDetector.REPLICAS_PATH);
+                }
+                yield written(
+                        state,
+                        Optional.of(ImmutableCopy.of(differing)),
+                        Optional.of(live),
+                        apply.cached(),
+                        now);
+            }
+            case Deleted() ->
+                    written(state, Optional.empty(), Optional.empty(), Optional.empty(), now);
+            case Failed(String contentDigest, String message) -> {
+                int attempts =
+                        state.failure()
+                                        .filter(last -> last.contentDigest().equals(contentDigest))
+                                        .map(Failure::attempts)
+                                        .orElse(0)
+                                + 1;
+                yield state.afterWrite(
+                        Optional.of(
+                                new Failure(
+                                        attempts,
+                                        now.plus(backoff(attempts)),
+                                        contentDigest,
+                                        message)),
+                        state.driftBaseline(),
+                        state.recentWrite());
+            }
+        };
+    }
+
+    private static CopyState written(
+            CopyState state,
+            Optional<Set<String>> baseline,
+            Optional<Document> live,
+            Optional<Document> replaced,
+            Instant now) {
+        return state.afterWrite(
+                Optional.empty(),
+                baseline,
+                Optional.of(new RecentWrite(live, replaced, now.plus(MAX_WATCH_LAG))));
+    }
+
+    private Duration backoff(int attempts) {
+        Duration delay = options.initialBackoff().multipliedBy(1L << Math.min(attempts - 1, 20));
+        return delay.compareTo(options.maxBackoff()) > 0 ? options.maxBackoff() : delay;
+    }
+
+    /**
+     * Returns the longest time until the next plan; empty to wait for a change. A copy that waits,
+     * or is kept for a former owner, depends on objects whose changes do not wake it.
+     */
+    public Optional<Duration> delayAfter(
+            ResourceKey key, CopyState state, ApplyContext context, Instant now) {
+        Document copy = context.liveObjects().get(key);
+        boolean isUnsettled =
+                state.waiting().isPresent()
+                        || (copy != null && KeepMark.hasFormerOwners(key, copy, context));
+        return Stream.of(
+                        state.failure().map(Failure::retryAt),
+                        state.recentWrite().map(RecentWrite::expiresAt),
+                        Optional.of(now.plus(options.resyncInterval())).filter(_ -> isUnsettled))
+                .flatMap(Optional::stream)
+                .min(Comparator.naturalOrder())
+                .map(time -> Duration.between(now, time));
+    }
+}

@@ -1,0 +1,15 @@
+package dev.portolan.propagation.apply;
+
+/**
+ * A write to one copy that the {@link PropagationControls} prevent.
+ *
+ * @param message the reason for the wait, or the drifted paths; never a field's value
+ */
+public record ControlFinding(Kind kind, String message) {
+    /** The control that prevents the write. The name is the reason of its event. */
+    public enum Kind {
+        Suspended,
+        WaitingToStart,
+        Drifted
+    }
+}

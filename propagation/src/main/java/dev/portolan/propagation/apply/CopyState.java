@@ -1,0 +1,77 @@
+package dev.portolan.propagation.apply;
+
+import dev.portolan.model.resource.Document;
+
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The leader's memory of one object in one member, between two reconciliations.
+ *
+ * @param failure the last write, if it has failed and is still due
+ * @param driftBaseline see {@link ApplyPlanner.Input}
+ * @param recentWrite a write that the informer cache may not show yet
+ * @param waiting the reason why a write is deferred
+ * @param autoscaler the name of the autoscaler in the member that owns the replicas
+ */
+public record CopyState(
+        Optional<Failure> failure,
+        Optional<Set<String>> driftBaseline,
+        Optional<RecentWrite> recentWrite,
+        Optional<String> waiting,
+        Optional<ControlFinding> finding,
+        Set<DependencyHold> holds,
+        Optional<String> autoscaler) {
+    public static final CopyState EMPTY =
+            new CopyState(
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Set.of(),
+                    Optional.empty());
+
+    /**
+     * The backoff state of an object whose write failed.
+     *
+     * @param attempts the number of consecutive failures
+     * @param retryAt the earliest retry, unless the manifest changes
+     * @param contentDigest the digest of the manifest; empty for a delete
+     */
+    public record Failure(int attempts, Instant retryAt, String contentDigest, String message) {}
+
+    /**
+     * A successful write that overrides the informer cache until the watch delivers it.
+     *
+     * @param live the object after the write; empty after a delete
+     * @param replaced the cached object before the write, needed because a drift repair does not
+     *     change the digest
+     * @param expiresAt the time after which the cache is trusted again in any case
+     */
+    public record RecentWrite(
+            Optional<Document> live, Optional<Document> replaced, Instant expiresAt) {}
+
+    /** Returns the reason why a write has failed or is deferred. */
+    public Optional<String> problem() {
+        return failure.map(Failure::message).or(() -> waiting);
+    }
+
+    /** Ends the backoff, because a cause of the failure may be gone. */
+    public CopyState withoutBackoff() {
+        return afterWrite(
+                failure.map(last ->
+                        new Failure(0, Instant.EPOCH, last.contentDigest(), last.message())),
+                driftBaseline,
+                recentWrite);
+    }
+
+    CopyState afterWrite(
+            Optional<Failure> newFailure,
+            Optional<Set<String>> newBaseline,
+            Optional<RecentWrite> newWrite) {
+        return new CopyState(
+                newFailure, newBaseline, newWrite, waiting, finding, holds, autoscaler);
+    }
+}

@@ -1,0 +1,52 @@
+package dev.portolan.propagation.apply;
+
+import dev.portolan.members.connect.RemediationHints;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.workload.CustomKind;
+
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Decides when a CustomResourceDefinition follows its objects into a member, and explains why an
+ * object waits for it. A definition that the member has from elsewhere is used as it is. The
+ * member's RBAC decides which definitions Portolan may create. Pure.
+ */
+final class CustomKindRule {
+    private CustomKindRule() {}
+
+    /**
+     * Returns the reason why objects of a type cannot be applied to the member, with the remedy.
+     *
+     * @param failures returns the message of an object's last write, if that has failed
+     */
+    static Optional<String> obstacle(
+            ResourceType type,
+            ApplyContext context,
+            Function<ResourceKey, Optional<String>> failures) {
+        Optional<String> unwatchable =
+                Optional.ofNullable(context.facts().unwatchableTypes().get(type))
+                        .map(message -> context.member() + ": " + message);
+        ResourceKey definition = CustomKind.definitionKey(type);
+        if (unwatchable.isEmpty() || !context.desiredState().templateExists(definition)) {
+            return unwatchable;
+        }
+        if (!isUnserved(type, context)) {
+            return unwatchable.map(message -> RemediationHints.forCustomKind(message, type));
+        }
+        return failures.apply(definition)
+                .map(failure ->
+                        "waits for its CustomResourceDefinition: "
+                                + RemediationHints.forCustomKind(failure, type))
+                .or(() ->
+                        Optional.of(
+                                "%s: waits until the CustomResourceDefinition %s is established"
+                                        .formatted(context.member(), type)));
+    }
+
+    static boolean isUnserved(ResourceType type, ApplyContext context) {
+        return RemediationHints.notServed(type.toString())
+                .equals(context.facts().unwatchableTypes().get(type));
+    }
+}

@@ -1,0 +1,292 @@
+package dev.portolan.propagation.apply;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.members.FederationUid;
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.policy.OverrideResult;
+import dev.portolan.model.policy.OverrideRule;
+import dev.portolan.model.policy.Overrides;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.MessageText;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.volume.GateContainer;
+import dev.portolan.model.workload.JobOutcome;
+import dev.portolan.model.workload.WorkloadInterpreter;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * A template (an object stored in the control cluster) and the member clusters to which it must be
+ * propagated.
+ *
+ * @param asked the replicas requested across the federation; 0 for objects without pods
+ * @param shares the replicas assigned to each target member; 0 for objects without replicas
+ * @param isProtected whether its volumes are replicated, so that its pods need the {@link
+ *     GateContainer}
+ * @param substituteClasses the ReplicationPolicy's replacements for the storage classes that the
+ *     primary lacks
+ * @param custom present if the template is a workload of a custom kind
+ * @param overrides the rules that change the copies in some members
+ * @param pins the versions that a staged rollout gives members in place of template and overrides
+ */
+public record DesiredObject(
+        StoredObject template,
+        int asked,
+        Map<ClusterName, Integer> shares,
+        boolean isProtected,
+        Map<String, String> substituteClasses,
+        Optional<CustomWorkload> custom,
+        Overrides overrides,
+        ContentPins pins) {
+
+    /**
+     * The interpretation of a custom object as a workload.
+     *
+     * @param mountsClaims whether it depends on a PersistentVolumeClaim
+     */
+    public record CustomWorkload(WorkloadInterpreter interpreter, boolean mountsClaims) {}
+
+    private static final Set<ResourceType> SCALABLE_TYPES =
+            Set.of(ResourceType.DEPLOYMENTS, ResourceType.STATEFUL_SETS, ResourceType.REPLICA_SETS);
+    private static final Set<ResourceType> WORKLOAD_TYPES =
+            Set.of(
+                    ResourceType.DEPLOYMENTS,
+                    ResourceType.STATEFUL_SETS,
+                    ResourceType.REPLICA_SETS,
+                    ResourceType.DAEMON_SETS,
+                    ResourceType.JOBS,
+                    ResourceType.PODS);
+
+    public DesiredObject {
+        shares = Map.copyOf(shares);
+        substituteClasses = Map.copyOf(substituteClasses);
+    }
+
+    /** Creates an object whose volumes are not replicated. */
+    public DesiredObject(StoredObject template, int asked, Map<ClusterName, Integer> shares) {
+        this(
+                template,
+                asked,
+                shares,
+                /* isProtected= */ false,
+                Map.of(),
+                Optional.empty(),
+                Overrides.NONE,
+                ContentPins.NONE);
+    }
+
+    DesiredObject withProtection(boolean gated, Map<String, String> classes) {
+        return new DesiredObject(template, asked, shares, gated, classes, custom, overrides, pins);
+    }
+
+    DesiredObject withCustom(CustomWorkload workload) {
+        return new DesiredObject(
+                template,
+                asked,
+                shares,
+                isProtected,
+                substituteClasses,
+                Optional.of(workload),
+                overrides,
+                pins);
+    }
+
+    public DesiredObject withPins(ContentPins newPins) {
+        return new DesiredObject(
+                template,
+                asked,
+                shares,
+                isProtected,
+                substituteClasses,
+                custom,
+                overrides,
+                newPins);
+    }
+
+    /** Returns a dependency that also goes to further members. */
+    public DesiredObject alsoIn(Collection<ClusterName> members) {
+        Map<ClusterName, Integer> all = new HashMap<>(shares);
+        members.forEach(member -> all.putIfAbsent(member, 0));
+        return new DesiredObject(
+                template, asked, all, isProtected, substituteClasses, custom, overrides, pins);
+    }
+
+    /**
+     * Returns the object in a member's version. It keeps the newest template's revision, so that a
+     * copy's revision does not fall in a rollback.
+     */
+    public DesiredObject in(ClusterName member) {
+        if (pins.equals(ContentPins.NONE)) {
+            return this;
+        }
+        ContentPins.Pin pin = pins.of(member);
+        return pin instanceof ContentPins.Pin.Snapshot snapshot
+                ? new DesiredObject(
+                        new StoredObject(
+                                key(), template.created(), template.revision(), snapshot.content()),
+                        asked,
+                        shares,
+                        isProtected,
+                        substituteClasses,
+                        custom,
+                        snapshot.overrides(),
+                        ContentPins.everywhere(pin))
+                : withPins(ContentPins.everywhere(pin));
+    }
+
+    public DesiredObject withOverrides(Overrides rules) {
+        return new DesiredObject(
+                template, asked, shares, isProtected, substituteClasses, custom, rules, pins);
+    }
+
+    /**
+     * Returns the object with a member's overrides applied to its template, ready to {@link
+     * #render}.
+     *
+     * @throws OverrideFailure if a rule fails
+     */
+    public DesiredObject overriddenFor(MemberCluster member) {
+        return switch (overrides.apply(template.content(), member)) {
+            case OverrideResult.Failed failed -> throw new OverrideFailure(failed);
+            case OverrideResult.Applied(Document content) ->
+                    new DesiredObject(
+                            new StoredObject(
+                                    key(), template.created(), template.revision(), content),
+                            asked,
+                            shares,
+                            isProtected,
+                            substituteClasses,
+                            custom,
+                            new Overrides(overrides.variantFor(member).rules()),
+                            pins);
+        };
+    }
+
+    public Optional<WorkloadInterpreter> interpreter() {
+        return custom.map(CustomWorkload::interpreter);
+    }
+
+    public ResourceKey key() {
+        return template.key();
+    }
+
+    /**
+     * Returns true if no write to a member depends on the differences from another version. Only
+     * the results of a Job or Pod are read from a template's status.
+     */
+    public boolean isPropagatedLike(DesiredObject other) {
+        StoredObject theirs = other.template;
+        return !JobOutcome.appliesTo(key().type())
+                && template.created().equals(theirs.created())
+                && other.equals(
+                        new DesiredObject(
+                                theirs,
+                                asked,
+                                shares,
+                                isProtected,
+                                substituteClasses,
+                                custom,
+                                overrides,
+                                pins))
+                && withoutStatus(template).equals(withoutStatus(theirs));
+    }
+
+    private static Map<String, JsonNode> withoutStatus(StoredObject object) {
+        Map<String, JsonNode> fields = new HashMap<>();
+        object.content().node().forEachEntry(fields::put);
+        fields.remove("status");
+        return fields;
+    }
+
+    /** Returns true if the copy was made from an earlier template of the same name. */
+    public boolean isNewerThan(Document copy) {
+        return ManagedMetadata.revision(copy).filter(template.created()::isAfter).isPresent();
+    }
+
+    /** Returns true if the template is of a type that runs pods. */
+    public boolean isWorkload() {
+        return custom.isPresent() || isWorkload(key().type());
+    }
+
+    /** Returns true for a workload whose changes reach its members in waves. */
+    public boolean isStagedWorkload() {
+        return isWorkload() && !pins.equals(ContentPins.NONE);
+    }
+
+    /** Returns true if the type is built in and its objects run pods. */
+    public static boolean isWorkload(ResourceType type) {
+        return WORKLOAD_TYPES.contains(type);
+    }
+
+    /**
+     * Returns true if the pods mount PersistentVolumeClaims, so that a move must stop the old copy
+     * before it starts the new one.
+     */
+    boolean hasSingleWriter() {
+        Document content = template.content();
+        if (custom.filter(CustomWorkload::mountsClaims).isPresent()
+                || overrides.mayAddClaims()
+                || !content.items("spec", "volumeClaimTemplates").isEmpty()) {
+            return true;
+        }
+        return content.items("spec", "template", "spec", "volumes").stream()
+                .anyMatch(volume -> volume.has("persistentVolumeClaim"));
+    }
+
+    /**
+     * Renders the manifest for a member, with all {@link ManagedMetadata} except the term, which is
+     * added on write. Call it on the result of {@link #overriddenFor}.
+     *
+     * @param gateImage the image of the {@link GateContainer}; empty to add none
+     */
+    public Document render(
+            StorageClassMap classes, String gateImage, int replicas, FederationUid federation) {
+        Document sanitized = TemplateSanitizer.sanitize(template.content());
+        Document mapped =
+                classes.applyTo(
+                        substituteClasses.isEmpty()
+                                ? sanitized
+                                : new StorageClassMap(substituteClasses).applyTo(sanitized));
+        Document content = gateImage.isEmpty() ? mapped : GateContainer.addTo(mapped, gateImage);
+        return content.edit(root -> {
+            putShare(root, replicas);
+            if (overrides.hasRules()) {
+                root.withObject("/metadata/annotations")
+                        .put(ManagedMetadata.OVERRIDES, ruleNames());
+            }
+            ManagedMetadata.stampInPlace(root, federation);
+            root.withObject("/metadata/annotations")
+                    .put(ManagedMetadata.REVISION, template.revision().toString());
+        });
+    }
+
+    private void putShare(ObjectNode root, int replicas) {
+        if (SCALABLE_TYPES.contains(key().type())
+                || interpreter().filter(WorkloadInterpreter::isScalable).isPresent()) {
+            interpreter()
+                    .ifPresentOrElse(
+                            interpreter -> interpreter.putReplicas(root, replicas),
+                            () -> root.withObject("/spec").put("replicas", replicas));
+            root.withObject("/metadata/annotations")
+                    .put(ManagedMetadata.SHARE, Integer.toString(replicas));
+        }
+    }
+
+    private String ruleNames() {
+        return MessageText.abbreviate(
+                overrides.rules().stream()
+                        .map(OverrideRule::name)
+                        .collect(Collectors.joining(",")));
+    }
+}

@@ -1,0 +1,96 @@
+package dev.portolan.propagation.apply;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.collection.PersistentIndex;
+import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceRanges;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.CustomKind;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * The objects that all member clusters should have according to the current Placements. A Placement
+ * is the scheduler's decision for one template, an object stored in the control cluster; it assigns
+ * each member a share of the replicas. Immutable; versions share structure.
+ *
+ * @param byKey the placed templates and their dependencies, such as mounted ConfigMaps
+ * @param byMember the keys of the objects that go to each member
+ * @param templates looks up any stored object, placed or not
+ * @param holds the namespaces in which applies or deletes are suspended
+ */
+public record DesiredState(
+        PersistentMap<ResourceKey, DesiredObject> byKey,
+        PersistentIndex<ClusterName, ResourceKey> byMember,
+        Function<ResourceKey, Optional<StoredObject>> templates,
+        NamespaceHolds holds) {
+    public static final DesiredState EMPTY =
+            new DesiredState(
+                    PersistentMap.empty(),
+                    PersistentIndex.empty(),
+                    _ -> Optional.empty(),
+                    NamespaceHolds.NONE);
+
+    /** Returns a version in which an object is replaced, added or removed. */
+    public DesiredState updated(ResourceKey key, Optional<DesiredObject> desired) {
+        Set<ClusterName> after = desired.map(object -> object.shares().keySet()).orElse(Set.of());
+        return new DesiredState(
+                byKey.updated(key, desired),
+                byMember.moved(key, membersOf(key), after),
+                templates,
+                holds);
+    }
+
+    public DesiredState over(
+            Function<ResourceKey, Optional<StoredObject>> newTemplates, NamespaceHolds newHolds) {
+        return new DesiredState(byKey, byMember, newTemplates, newHolds);
+    }
+
+    public boolean templateExists(ResourceKey key) {
+        return templates.apply(key).isPresent();
+    }
+
+    /** Returns the members to which an object goes. */
+    public Set<ClusterName> membersOf(ResourceKey key) {
+        return byKey.find(key).map(desired -> desired.shares().keySet()).orElse(Set.of());
+    }
+
+    /** Returns the Namespace and the CustomResourceDefinition that an object may need. */
+    public static List<ResourceKey> prerequisitesOf(ResourceKey key) {
+        return List.of(
+                ResourceKey.of(ResourceType.NAMESPACES, key.namespace().name()),
+                CustomKind.definitionKey(key.type()));
+    }
+
+    /**
+     * Returns true for the Namespace or the CustomResourceDefinition of an object that goes to the
+     * member.
+     */
+    public boolean isPrerequisite(ResourceKey key, ClusterName member) {
+        if (key.type().equals(ResourceType.NAMESPACES)) {
+            return !key.name().isEmpty()
+                    && ResourceRanges.hasNamespace(byMember.get(member), Namespace.of(key.name()));
+        }
+        return key.type().equals(ResourceType.CUSTOM_RESOURCE_DEFINITIONS)
+                && ResourceRanges.hasType(byMember.get(member), ResourceType.parse(key.name()));
+    }
+
+    /**
+     * Returns the types of all placed objects and their definitions. A member may hold leftovers of
+     * any of them.
+     */
+    public Set<ResourceType> types() {
+        Set<ResourceType> types = new HashSet<>(ResourceRanges.types(byKey.keySet()));
+        if (types.stream().map(CustomKind::definitionKey).anyMatch(this::templateExists)) {
+            types.add(ResourceType.CUSTOM_RESOURCE_DEFINITIONS);
+        }
+        return types;
+    }
+}

@@ -1,0 +1,142 @@
+package dev.portolan.propagation.apply;
+
+import com.google.common.base.Splitter;
+
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The annotation {@link ManagedMetadata#KEEP_FOR}, with which a copy outlives its template and
+ * policy. It lists <i>owners</i>, such as {@code deployments.apps/web}: the copy itself, or the
+ * workloads that depend on it. A copy that is no longer placed is released if one of its owners was
+ * deleted, and is deleted if they have merely moved away. Pure.
+ *
+ * <p>The mark is no part of the content digest, so it is no new version of the object.
+ */
+public final class KeepMark {
+    /** Bounds the annotation of an object that many workloads use. */
+    static final int MAX_OWNERS = 32;
+
+    /** Stands for the owners that are too many to list, and always counts as deleted. */
+    private static final String UNLISTED = "*";
+
+    private static final Pattern OWNER = Pattern.compile("([^./]++)\\.?+([^/]*+)/(.+)");
+
+    private KeepMark() {}
+
+    /** Returns false for the objects that Portolan never deletes. */
+    public static boolean appliesTo(ResourceKey key) {
+        return !ManagedMetadata.isShared(key)
+                && !key.type().equals(ResourceType.CUSTOM_RESOURCE_DEFINITIONS);
+    }
+
+    /** Returns the copy's mark; empty if it has none. */
+    public static String of(Document copy) {
+        return copy.text("metadata", "annotations", ManagedMetadata.KEEP_FOR);
+    }
+
+    /**
+     * Returns the mark that a placed copy should have. A deleted owner stays in it, because that
+     * owner's released copy may still use the object.
+     */
+    static String wanted(ResourceKey key, Optional<Document> copy, ApplyContext context) {
+        if (!context.controls().uses().containsKey(key)
+                && copy.map(KeepMark::of).orElse("").isEmpty()) {
+            return "";
+        }
+        Set<String> owners = new TreeSet<>();
+        context.controls().keptFor(key, context.member()).forEach(owner -> owners.add(name(owner)));
+        copy.stream()
+                .flatMap(KeepMark::owners)
+                .filter(owner ->
+                        !owners.contains(owner)
+                                && (isAbandoned(owner, key, context)
+                                        || mayUseInOlderVersion(owner, key, context)))
+                .toList()
+                .forEach(owners::add);
+        return owners.size() > MAX_OWNERS || owners.contains(UNLISTED)
+                ? UNLISTED
+                : String.join(",", owners);
+    }
+
+    /** Returns true if a copy that is no longer placed in the member must be left running. */
+    static boolean shouldRelease(ResourceKey key, Document copy, ApplyContext context) {
+        List<String> owners =
+                Stream.concat(
+                                owners(copy),
+                                context.controls().keptFor(key, context.member()).stream()
+                                        .map(KeepMark::name))
+                        .toList();
+        return !owners.isEmpty()
+                && (!context.desiredState().templateExists(key)
+                        || owners.stream().anyMatch(owner -> isAbandoned(owner, key, context)));
+    }
+
+    /** Returns true if a mark names an owner for which no Placement asks to keep the copy now. */
+    static boolean hasFormerOwners(ResourceKey key, Document copy, ApplyContext context) {
+        return owners(copy)
+                .anyMatch(owner ->
+                        context.controls().keptFor(key, context.member()).stream()
+                                .noneMatch(current -> name(current).equals(owner)));
+    }
+
+    /** Returns the JSON merge patch that sets the mark, or removes it if it is empty. */
+    static Document patch(String mark) {
+        return Document.empty()
+                .edit(root ->
+                        root.withObject("/metadata/annotations")
+                                .put(ManagedMetadata.KEEP_FOR, mark.isEmpty() ? null : mark));
+    }
+
+    static Document addTo(Document manifest, String mark) {
+        return mark.isEmpty()
+                ? manifest
+                : manifest.edit(root ->
+                        root.withObject("/metadata/annotations")
+                                .put(ManagedMetadata.KEEP_FOR, mark));
+    }
+
+    private static Stream<String> owners(Document copy) {
+        return Splitter.on(',').omitEmptyStrings().splitToStream(of(copy)).limit(MAX_OWNERS);
+    }
+
+    private static String name(ResourceKey owner) {
+        return owner.type() + "/" + owner.name();
+    }
+
+    private static boolean isAbandoned(String owner, ResourceKey copy, ApplyContext context) {
+        return keyOf(owner, copy).map(context.controls().isAbandoned()::test).orElse(true);
+    }
+
+    /** During a staged rollout, a member runs a version whose dependencies no Placement lists. */
+    private static boolean mayUseInOlderVersion(
+            String owner, ResourceKey copy, ApplyContext context) {
+        PropagationControls controls = context.controls();
+        return keyOf(owner, copy)
+                .filter(key -> controls.keptFor(key, context.member()).contains(key))
+                .filter(key ->
+                        controls.usesOf(copy).stream().noneMatch(use -> use.workload().equals(key)))
+                .isPresent();
+    }
+
+    private static Optional<ResourceKey> keyOf(String owner, ResourceKey copy) {
+        Matcher parts = OWNER.matcher(owner);
+        return parts.matches()
+                ? Optional.of(
+                        new ResourceKey(
+                                new ResourceType(parts.group(2), parts.group(1)),
+                                copy.namespace(),
+                                parts.group(3)))
+                : Optional.empty();
+    }
+}

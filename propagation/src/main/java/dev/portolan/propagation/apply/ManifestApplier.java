@@ -1,0 +1,143 @@
+package dev.portolan.propagation.apply;
+
+import dev.portolan.members.FederationUid;
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.connect.MemberConnection;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Applies, patches and deletes objects in member clusters. Every write is fenced by the leader's
+ * term. Thread-safe.
+ *
+ * @param connections returns a member's connection, or throws a {@link MemberException}
+ * @param term returns the term while this node still leads in it
+ * @param onRoutineApply receives the member of each apply that is not logged at the default level
+ */
+public record ManifestApplier(
+        Function<ClusterName, MemberConnection> connections,
+        FederationUid federation,
+        Supplier<Optional<Term>> term,
+        MemberWriteObserver observer,
+        Consumer<ClusterName> onRoutineApply)
+        implements CopyWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(ManifestApplier.class);
+    private static final String NOT_MANAGED = "is no longer managed by this federation";
+
+    @Override
+    public ApplyStateMachine.Result apply(CopyPlan.Apply apply, ApplyContext context) {
+        try {
+            return observer.observe(
+                    apply.verb().name().toLowerCase(Locale.ROOT),
+                    context.member(),
+                    apply.key(),
+                    () ->
+                            apply.verb() == CopyPlan.Verb.APPLY
+                                    ? send(apply, context)
+                                    : patch(apply, context.member()));
+        } catch (RuntimeException e) {
+            String rules = apply.body().text("metadata", "annotations", ManagedMetadata.OVERRIDES);
+            return new ApplyStateMachine.Failed(
+                    ManagedMetadata.contentDigest(apply.body()),
+                    e.getMessage()
+                            + (rules.isEmpty() ? "" : " (with the overrides " + rules + ")"));
+        }
+    }
+
+    private ApplyStateMachine.Result send(CopyPlan.Apply apply, ApplyContext context) {
+        Document live =
+                connections
+                        .apply(context.member())
+                        .apply(
+                                apply.body(),
+                                apply.cached(),
+                                requireTerm(),
+                                new ApplyGuard(apply, context.adoption()));
+        LOG.atLevel(apply.isRoutine() ? Level.DEBUG : Level.INFO)
+                .log(
+                        "event=applied member={} object=\"{}\" why=\"{}\"",
+                        context.member(),
+                        apply.key(),
+                        apply.reason());
+        if (apply.isRoutine()) {
+            onRoutineApply.accept(context.member());
+        }
+        return new ApplyStateMachine.Applied(apply, live);
+    }
+
+    private ApplyStateMachine.Result patch(CopyPlan.Apply patch, ClusterName member) {
+        boolean releases = patch.verb() == CopyPlan.Verb.RELEASE;
+        Optional<Document> live =
+                connections
+                        .apply(member)
+                        .patch(
+                                patch.key(),
+                                patch.body(),
+                                requireTerm(),
+                                existing ->
+                                        Optional.of(NOT_MANAGED)
+                                                .filter(_ ->
+                                                        !ManagedMetadata.isManagedBy(
+                                                                existing, federation)));
+        LOG.info(
+                "event={} member={} object=\"{}\" why=\"{}\"",
+                releases ? "released" : "marked",
+                member,
+                patch.key(),
+                patch.reason());
+        return new ApplyStateMachine.Patched(patch, live);
+    }
+
+    @Override
+    public ApplyStateMachine.Result delete(ResourceKey key, ApplyContext context) {
+        try {
+            return observer.observe(
+                    "delete",
+                    context.member(),
+                    key,
+                    () -> {
+                        connections
+                                .apply(context.member())
+                                .delete(
+                                        key,
+                                        requireTerm(),
+                                        existing -> reasonToKeep(key, existing, context));
+                        LOG.info("event=deleted member={} object=\"{}\"", context.member(), key);
+                        return new ApplyStateMachine.Deleted();
+                    });
+        } catch (RuntimeException e) {
+            return new ApplyStateMachine.Failed("", String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Optional<String> reasonToKeep(
+            ResourceKey key, Document existing, ApplyContext context) {
+        if (!ManagedMetadata.isManagedBy(existing, federation)) {
+            return Optional.of(NOT_MANAGED);
+        }
+        if (ClaimRetention.forbidsDelete(key, existing, context)) {
+            return Optional.of("owns its claims and is not deleted");
+        }
+        return JobRunOnceRule.isRetained(key, existing, context)
+                ? Optional.of("has just finished and is not deleted")
+                : Optional.empty();
+    }
+
+    private Term requireTerm() {
+        return term.get()
+                .orElseThrow(() ->
+                        new IllegalStateException("this control node is no longer the leader"));
+    }
+}

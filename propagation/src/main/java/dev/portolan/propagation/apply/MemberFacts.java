@@ -1,0 +1,38 @@
+package dev.portolan.propagation.apply;
+
+import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Observations of one member that limit what may be applied to it.
+ *
+ * @param syncedTypes types whose informer cache is complete, so that a missing object is really
+ *     missing
+ * @param unwatchableTypes types that cannot be listed, each with the member's message and the
+ *     remedy
+ * @param autoscalers the name of the HorizontalPodAutoscaler of each workload that has one
+ * @param adoptable the replica count of each workload that this federation could take over
+ * @param volumeClaims the names of the bound PersistentVolumeClaims in each namespace
+ */
+public record MemberFacts(
+        Set<ResourceType> syncedTypes,
+        Map<ResourceType, String> unwatchableTypes,
+        Map<ResourceKey, String> autoscalers,
+        Map<String, Integer> adoptable,
+        Map<String, List<String>> volumeClaims) {
+    public static final MemberFacts NONE =
+            new MemberFacts(Set.of(), Map.of(), Map.of(), Map.of(), Map.of());
+
+    public MemberFacts {
+        syncedTypes = Set.copyOf(syncedTypes);
+        unwatchableTypes = Map.copyOf(unwatchableTypes);
+        autoscalers = PersistentMap.copyOf(autoscalers);
+        adoptable = Map.copyOf(adoptable);
+        volumeClaims = Map.copyOf(volumeClaims);
+    }
+}

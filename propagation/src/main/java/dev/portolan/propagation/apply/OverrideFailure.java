@@ -1,0 +1,20 @@
+package dev.portolan.propagation.apply;
+
+import dev.portolan.model.policy.OverrideResult;
+
+/** A copy cannot be rendered, because an override fails. The member keeps the copy that it has. */
+public final class OverrideFailure extends RuntimeException {
+    /** The reason of the event, and of the Placement's condition {@code Applied}. */
+    public static final String REASON = "OverrideFailed";
+
+    private static final long serialVersionUID = 1L;
+
+    OverrideFailure(OverrideResult.Failed failed) {
+        super(failed.message(), null, false, false);
+    }
+
+    /** Returns true if the reason why an object was not applied is the message of this failure. */
+    public static boolean isCauseOf(String problem) {
+        return problem.startsWith(OverrideResult.Failed.MESSAGE_PREFIX);
+    }
+}

@@ -1,0 +1,77 @@
+package dev.portolan.propagation.apply;
+
+import dev.portolan.model.policy.Overrides;
+import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.StoredObject;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Finds the override rules that select an object. Pure.
+ *
+ * <p>Several policies can reach one object through the workloads that depend on it. Their rules
+ * apply in reverse order of precedence, and those of the policy that places the object itself come
+ * last, so that they win.
+ */
+final class PolicyOverrides {
+    private PolicyOverrides() {}
+
+    /**
+     * Returns {@link Overrides#UNKNOWN} if a Placement is out of date, which the scheduler is about
+     * to replace or delete.
+     */
+    static Overrides of(
+            StoredObject template,
+            List<PlacedWorkload> users,
+            Function<ResourceKey, Optional<StoredObject>> objects) {
+        Optional<PlacementPolicy> own = Optional.empty();
+        Set<PlacementPolicy> reaching = new TreeSet<>(PlacementPolicy.PRECEDENCE.reversed());
+        for (PlacedWorkload user : users) {
+            Optional<ResourceKey> policyKey = user.placement().policyKey();
+            if (policyKey.isEmpty() || !user.propagates(template.key())) {
+                continue;
+            }
+            Optional<StoredObject> stored = policyKey.flatMap(objects);
+            Optional<PlacementPolicy> policy;
+            try {
+                policy = stored.flatMap(object -> Overrides.readPolicy(object.content()));
+            } catch (DocumentException e) {
+                return Overrides.UNKNOWN; // The scheduler reports the policy.
+            }
+            if (stored.isEmpty()
+                    || policy.filter(found -> hasDropped(found, objects.apply(user.workload())))
+                            .isPresent()) {
+                return Overrides.UNKNOWN;
+            }
+            if (user.workload().equals(template.key())) {
+                own = policy;
+            } else {
+                policy.ifPresent(reaching::add);
+            }
+        }
+        own.ifPresent(
+                placing -> reaching.removeIf(policy -> policy.display().equals(placing.display())));
+        return new Overrides(
+                Stream.concat(
+                                reaching.stream()
+                                        .map(policy ->
+                                                Overrides.forDependency(
+                                                        policy, template.content())),
+                                own.stream()
+                                        .map(policy ->
+                                                Overrides.forPlaced(policy, template.content())))
+                        .flatMap(part -> part.rules().stream())
+                        .toList());
+    }
+
+    private static boolean hasDropped(PlacementPolicy policy, Optional<StoredObject> workload) {
+        return workload.filter(template -> !policy.selects(template.content())).isPresent();
+    }
+}

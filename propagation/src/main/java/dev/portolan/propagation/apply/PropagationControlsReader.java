@@ -1,0 +1,188 @@
+package dev.portolan.propagation.apply;
+
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.policy.DriftRule;
+import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceRanges;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.JobOutcome;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Derives the {@link PropagationControls} of one object from the Placements that propagate it.
+ * Pure.
+ *
+ * @param objects looks up the stored objects
+ * @param deleted the objects of the {@link KeptDeletions}
+ */
+public record PropagationControlsReader(
+        Function<ResourceKey, Optional<StoredObject>> objects,
+        Map<ResourceKey, StoredObject> deleted) {
+    /**
+     * Returns true if an object's own annotations or its protection affect it and its dependencies.
+     */
+    public static boolean isControlled(DesiredObject desired) {
+        ControlSettings own = ControlSettings.of(desired.template());
+        return own.suspend() || own.onDelete().isPresent() || desired.isProtected();
+    }
+
+    /** Returns true while the first start of a placed object waits for other workloads. */
+    public static boolean awaitsStart(DesiredObject desired, Placement placement) {
+        return ControlSettings.of(desired.template()).startsAfter()
+                && placement.status().conditions().stream()
+                        .noneMatch(condition ->
+                                condition.type().equals(Placement.STARTED) && condition.isTrue());
+    }
+
+    /**
+     * Returns an object's entry of {@link PropagationControls#uses}; none if no control affects it.
+     *
+     * @param users at least the Placements that propagate it, including deleted ones
+     * @param isControlled tests a key for {@link #isControlled}
+     */
+    public List<PropagationControls.Use> usesOf(
+            ResourceKey key, List<PlacedWorkload> users, Predicate<ResourceKey> isControlled) {
+        List<PlacedWorkload> propagating =
+                users.stream().filter(user -> user.propagates(key)).toList();
+        boolean isAffected =
+                isControlled.test(key)
+                        || propagating.stream()
+                                .anyMatch(user ->
+                                        isControlled.test(user.workload())
+                                                || !isCurrent(user)
+                                                || deleted.containsKey(user.workload())
+                                                || !policySettings(user.placement())
+                                                        .equals(ControlSettings.NONE));
+        return isAffected
+                ? propagating.stream()
+                        .sorted(Comparator.comparing(PlacedWorkload::workload))
+                        .map(user -> use(key, user))
+                        .toList()
+                : List.of();
+    }
+
+    /** Of a deleted Placement, template or policy, only the wish to keep the copies counts. */
+    private PropagationControls.Use use(ResourceKey key, PlacedWorkload user) {
+        ControlSettings own = settings(key);
+        ControlSettings template = settings(user.workload());
+        ControlSettings policy = policySettings(user.placement());
+        boolean isCurrent = isCurrent(user);
+        Optional<String> suspendedBy = Optional.empty();
+        if (isCurrent && template.suspend()) {
+            suspendedBy = Optional.of(PropagationControls.ANNOTATION_SOURCE);
+        } else if (isCurrent && policy.suspend()) {
+            suspendedBy = Optional.of(user.placement().spec().policy());
+        }
+        boolean inheritsKeep =
+                own.onDelete().isEmpty()
+                        && (template.onDelete().isPresent() ? template : policy).keeps();
+        return new PropagationControls.Use(
+                user.workload(),
+                Set.copyOf(user.members()),
+                suspendedBy,
+                own.suspend(),
+                own.keeps()
+                        ? Optional.of(key)
+                        : Optional.of(user.workload()).filter(_ -> inheritsKeep),
+                isCurrent ? policy.drift() : DriftRule.CORRECT);
+    }
+
+    /**
+     * Computes {@link PropagationControls#unplacedSuspension}.
+     *
+     * @param stored the keys of all stored objects
+     */
+    public Optional<String> unplacedSuspension(
+            ResourceKey key, Document copy, Set<ResourceKey> stored) {
+        if (settings(key).suspend()) {
+            return Optional.of(PropagationControls.ANNOTATION_SOURCE);
+        }
+        return Stream.concat(
+                        ResourceRanges.ofType(stored, ResourceType.CLUSTER_PLACEMENT_POLICIES)
+                                .stream(),
+                        ResourceRanges.ofType(
+                                stored, ResourceType.PLACEMENT_POLICIES, key.namespace())
+                                .stream())
+                .filter(policy ->
+                        settings(policy).selectors().stream()
+                                .anyMatch(selector -> selector.matches(copy)))
+                .findFirst()
+                .map(policy -> PlacementPolicy.display(policy.namespace(), policy.name()));
+    }
+
+    /**
+     * Computes {@link PropagationControls#isAbandoned}.
+     *
+     * @param users at least the current Placements that propagate the object
+     */
+    public boolean isAbandoned(ResourceKey key, List<PlacedWorkload> users) {
+        boolean isPlaced =
+                users.stream()
+                        .anyMatch(user ->
+                                user.propagates(key)
+                                        && user.placement().policyKey().flatMap(objects).isPresent()
+                                        && objects.apply(user.workload()).isPresent());
+        return isBeingDeleted(key.namespace())
+                || !(isPlaced || objects.apply(key).filter(JobOutcome::isFinished).isPresent());
+    }
+
+    /** Returns true if a deleted object bears on the wish to keep some copies. */
+    boolean concernsKeeping(StoredObject object) {
+        if (!object.key().type().equals(ResourceType.PLACEMENTS)) {
+            return ControlSettings.of(object).onDelete().isPresent();
+        }
+        try {
+            Placement placement = Placement.read(object.content());
+            return PlacedWorkload.of(placement, List.of())
+                            .objects()
+                            .anyMatch(key -> settings(key).keeps())
+                    || policySettings(placement).keeps();
+        } catch (DocumentException e) {
+            return false; // an unreadable Placement has propagated nothing
+        }
+    }
+
+    private boolean isCurrent(PlacedWorkload user) {
+        ResourceKey placement = user.placement().key();
+        return !deleted.containsKey(placement) || objects.apply(placement).isPresent();
+    }
+
+    private boolean isBeingDeleted(Namespace namespace) {
+        return objects.apply(ResourceKey.of(ResourceType.NAMESPACES, namespace.name()))
+                .filter(object -> object.content().has("metadata", "deletionTimestamp"))
+                .isPresent();
+    }
+
+    private ControlSettings policySettings(Placement placement) {
+        return placement.policyKey().map(this::settings).orElse(ControlSettings.NONE);
+    }
+
+    private ControlSettings settings(ResourceKey key) {
+        return objects.apply(key)
+                .map(ControlSettings::of)
+                .or(() ->
+                        Optional.ofNullable(deleted.get(key))
+                                .map(ControlSettings::of)
+                                .map(last ->
+                                        new ControlSettings(
+                                                false,
+                                                last.onDelete(),
+                                                last.drift(),
+                                                false,
+                                                List.of())))
+                .orElse(ControlSettings.NONE);
+    }
+}

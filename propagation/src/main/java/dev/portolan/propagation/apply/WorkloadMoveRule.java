@@ -1,0 +1,65 @@
+package dev.portolan.propagation.apply;
+
+import dev.portolan.model.cluster.ClusterName;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Paces the move of a workload between member clusters. The source scales down only as replicas
+ * become ready elsewhere, so the total stays at the requested count. Pure.
+ */
+public final class WorkloadMoveRule {
+    private WorkloadMoveRule() {}
+
+    /**
+     * Returns the number of replicas that a member should run now. This exceeds its share, the
+     * number that the scheduler has assigned to it, while the replicas of other members are not
+     * ready. A workload that writes to volumes drops to its share immediately, because it must not
+     * run alongside its replacement.
+     *
+     * @param copies the current counts in each Ready member
+     */
+    public static int replicasToRun(
+            DesiredObject desired,
+            ClusterName member,
+            Map<ClusterName, MemberReplicaCounts> copies) {
+        int share = desired.shares().getOrDefault(member, 0);
+        int current = copies.containsKey(member) ? copies.get(member).replicas() : 0;
+        if (current <= share || desired.hasSingleWriter()) {
+            return share;
+        }
+        int total = desired.shares().values().stream().mapToInt(Integer::intValue).sum();
+        int missing = Math.max(desired.asked(), total) - share;
+        for (Map.Entry<ClusterName, Integer> other : desired.shares().entrySet()) {
+            MemberReplicaCounts counts = copies.get(other.getKey());
+            if (!other.getKey().equals(member) && counts != null) {
+                missing -= Math.min(other.getValue(), counts.ready());
+            }
+        }
+        return Math.clamp(share + (long) Math.max(0, missing), share, current);
+    }
+
+    /**
+     * Returns the member whose copy must stop before a workload that writes to volumes may start on
+     * {@code member}.
+     *
+     * @param copies the current counts in each Ready member; an unreachable member is not waited
+     *     for, because fencing it is left to volume replication
+     */
+    static Optional<ClusterName> blockingMember(
+            DesiredObject desired,
+            ClusterName member,
+            Map<ClusterName, MemberReplicaCounts> copies) {
+        if (!desired.hasSingleWriter()) {
+            return Optional.empty();
+        }
+        return new TreeMap<>(copies)
+                .entrySet().stream()
+                        .filter(counts -> !counts.getKey().equals(member))
+                        .filter(counts -> !desired.shares().containsKey(counts.getKey()))
+                        .map(Map.Entry::getKey)
+                        .findFirst();
+    }
+}

@@ -1,0 +1,146 @@
+package dev.portolan.propagation.copies;
+
+import com.google.common.collect.Sets;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceRanges;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.workload.CustomKind;
+import dev.portolan.propagation.apply.ClaimRetention;
+import dev.portolan.propagation.apply.ControlSettings;
+import dev.portolan.propagation.apply.DesiredState;
+import dev.portolan.propagation.apply.MemberReplicaCounts;
+import dev.portolan.propagation.desired.FederationChange;
+import dev.portolan.propagation.desired.FederationSnapshot;
+import dev.portolan.propagation.observe.MemberView;
+import dev.portolan.propagation.observe.ViewChange;
+
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Maps a change to the objects in one member whose plan it may affect. Pure.
+ *
+ * <p>Every input of a plan must be compared here. Only a copy that waits is planned again without a
+ * change.
+ */
+final class AffectedCopies {
+    private AffectedCopies() {}
+
+    /** Returns all objects that a member has, should have, or has a problem with. */
+    static Set<ResourceKey> all(FederationSnapshot snapshot, MemberView view) {
+        Set<ResourceKey> keys = new HashSet<>();
+        for (ResourceKey key : snapshot.intents().byMember().get(view.member())) {
+            keys.add(key);
+            keys.addAll(DesiredState.prerequisitesOf(key));
+        }
+        keys.addAll(view.managedObjects().keySet());
+        keys.addAll(view.derivedObjects().orElse(Map.of()).keySet());
+        keys.addAll(view.problems().keySet());
+        keys.addAll(view.findings().keySet());
+        return keys;
+    }
+
+    static Set<ResourceKey> by(FederationChange change, MemberView view) {
+        ClusterName member = view.member();
+        DesiredState before = change.before().intents();
+        DesiredState after = change.after().intents();
+        if (change.reconfigures(member)
+                || !change.before()
+                        .controls()
+                        .suspendedMembers()
+                        .equals(change.after().controls().suspendedMembers())) {
+            return all(change.after(), view);
+        }
+        Set<ResourceKey> keys = new HashSet<>(change.rerenderedIn(member));
+        Set<ResourceKey> prerequisites = new HashSet<>();
+        for (ResourceKey key : change.desired()) {
+            boolean wasPlaced = before.membersOf(key).contains(member);
+            boolean isPlaced = after.membersOf(key).contains(member);
+            if (wasPlaced
+                    || isPlaced
+                    || view.managedObjects().containsKey(key)
+                    || after.isPrerequisite(key, member)) {
+                keys.add(key);
+            }
+            if (wasPlaced != isPlaced) {
+                prerequisites.addAll(DesiredState.prerequisitesOf(key));
+            }
+        }
+        prerequisites.stream()
+                .filter(key ->
+                        before.isPrerequisite(key, member) != after.isPrerequisite(key, member))
+                .forEach(keys::add);
+        Set<Namespace> unheld =
+                new HashSet<>(
+                        Sets.symmetricDifference(
+                                before.holds().unreadable(), after.holds().unreadable()));
+        for (ResourceKey key : change.objects()) {
+            // The template of a copy without a Placement decides whether the copy stays.
+            if (!after.membersOf(key).contains(member)
+                    && (view.managedObjects().containsKey(key)
+                            || after.isPrerequisite(key, member))) {
+                keys.add(key);
+            }
+            if (ControlSettings.isPolicy(key)
+                    && (suspends(change.before(), key) || suspends(change.after(), key))) {
+                unheld.add(key.namespace());
+            }
+        }
+        for (Namespace namespace : unheld) {
+            Set<ResourceKey> copies = view.managedObjects().keySet();
+            (namespace.isNone() ? copies : ResourceRanges.inNamespace(copies, namespace))
+                    .stream()
+                            .filter(key -> !after.membersOf(key).contains(member))
+                            .forEach(keys::add);
+        }
+        return keys;
+    }
+
+    private static boolean suspends(FederationSnapshot snapshot, ResourceKey policy) {
+        return snapshot.objects()
+                .find(policy)
+                .filter(stored -> ControlSettings.of(stored).suspend())
+                .isPresent();
+    }
+
+    /** Returns the objects that a change of the member's own view affects. */
+    static Set<ResourceKey> by(ViewChange change, FederationSnapshot snapshot) {
+        Set<ResourceKey> keys = new HashSet<>(change.objects());
+        keys.addAll(change.changedKeys(view -> view.derivedObjects().orElse(Map.of())));
+        for (ResourceType type : change.types()) {
+            keys.add(CustomKind.definitionKey(type));
+            keys.addAll(
+                    ResourceRanges.ofType(
+                            snapshot.intents().byMember().get(change.member()), type));
+        }
+        return keys;
+    }
+
+    /**
+     * Returns true if a workload's plan reads its replica counts in other members: while its copy
+     * has yet to start, or has more replicas than its share.
+     */
+    static boolean isMoving(
+            ResourceKey key,
+            FederationSnapshot snapshot,
+            MemberView view,
+            Map<ClusterName, MemberReplicaCounts> counts) {
+        Optional<Integer> share =
+                snapshot.desired(key).map(desired -> desired.shares().get(view.member()));
+        Document copy = view.managedObjects().get(key);
+        if (copy == null || share.isEmpty()) {
+            return copy != null || share.isPresent();
+        }
+        MemberReplicaCounts own = counts.get(view.member());
+        return own == null
+                || own.replicas() > share.get()
+                || ClaimRetention.isStopped(copy)
+                || !snapshot.controls().suspendedMembers().isEmpty();
+    }
+}

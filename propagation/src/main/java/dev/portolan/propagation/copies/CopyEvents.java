@@ -1,0 +1,102 @@
+package dev.portolan.propagation.copies;
+
+import dev.portolan.model.control.EventSink;
+import dev.portolan.model.resource.Document;
+import dev.portolan.propagation.apply.ApplyStateMachine;
+import dev.portolan.propagation.apply.ControlFinding;
+import dev.portolan.propagation.apply.CopyKey;
+import dev.portolan.propagation.apply.CopyPlan;
+import dev.portolan.propagation.apply.CopyState;
+import dev.portolan.propagation.apply.OverrideFailure;
+import dev.portolan.propagation.observe.LeaderContext;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Records the events of propagation. Each is repeated only if its message changes. */
+record CopyEvents(LeaderContext leader) {
+    private static final Logger LOG = LoggerFactory.getLogger(CopyEvents.class);
+
+    void onWritten(CopyKey copy, ApplyStateMachine.Result result) {
+        if (result
+                        instanceof
+                        ApplyStateMachine.Patched(CopyPlan.Apply patch, Optional<Document> live)
+                && patch.verb() == CopyPlan.Verb.RELEASE
+                && live.isPresent()) {
+            leader.recordOnCopy(
+                    copy,
+                    EventSink.Severity.Normal,
+                    "Released",
+                    "the copy in %s stays, and is no longer managed: %s"
+                            .formatted(copy.member(), patch.reason()));
+        }
+    }
+
+    void onChanged(CopyKey copy, CopyState before, CopyState after) {
+        ifNew(
+                before,
+                after,
+                state ->
+                        state.failure()
+                                .map(failure ->
+                                        Map.entry(failure.contentDigest(), failure.message())),
+                failure ->
+                        leader.recordOnCopy(
+                                copy,
+                                EventSink.Severity.Warning,
+                                "NotApplied",
+                                failure.getValue()));
+        ifNew(
+                before,
+                after,
+                state -> state.waiting().filter(OverrideFailure::isCauseOf),
+                reason ->
+                        leader.recordOnCopy(
+                                copy, EventSink.Severity.Warning, OverrideFailure.REASON, reason));
+        ifNew(before, after, CopyState::finding, finding -> recordFinding(copy, finding));
+        ifNew(
+                before,
+                after,
+                CopyState::autoscaler,
+                name ->
+                        leader.recordOnCopy(
+                                copy,
+                                EventSink.Severity.Normal,
+                                "ScaledByMember",
+                                "HorizontalPodAutoscaler %s in %s owns spec.replicas there; its replicas count against the member's capacity"
+                                        .formatted(name, copy.member())));
+    }
+
+    private static <T> void ifNew(
+            CopyState before,
+            CopyState after,
+            Function<CopyState, Optional<T>> part,
+            Consumer<T> action) {
+        part.apply(after)
+                .filter(value -> !part.apply(before).equals(Optional.of(value)))
+                .ifPresent(action);
+    }
+
+    private void recordFinding(CopyKey copy, ControlFinding finding) {
+        boolean isDrift = finding.kind() == ControlFinding.Kind.Drifted;
+        String message =
+                isDrift
+                        ? "was changed in " + copy.member() + " at " + finding.message()
+                        : "the copy in " + copy.member() + " " + finding.message();
+        LOG.info(
+                "event=write-held member={} object=\"{}\" why=\"{}\"",
+                copy.member(),
+                copy.object(),
+                message);
+        leader.recordOnCopy(
+                copy,
+                isDrift ? EventSink.Severity.Warning : EventSink.Severity.Normal,
+                finding.kind().name(),
+                message);
+    }
+}

@@ -1,0 +1,176 @@
+package dev.portolan.propagation.copies;
+
+import com.google.common.collect.Maps;
+
+import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore.Subscription;
+import dev.portolan.propagation.apply.ApplyContext;
+import dev.portolan.propagation.apply.ApplyStateMachine;
+import dev.portolan.propagation.apply.CopyKey;
+import dev.portolan.propagation.apply.CopyPlan;
+import dev.portolan.propagation.apply.CopyState;
+import dev.portolan.propagation.apply.CopyWriter;
+import dev.portolan.propagation.desired.FederationChange;
+import dev.portolan.propagation.desired.FederationSnapshot;
+import dev.portolan.propagation.observe.LeaderContext;
+import dev.portolan.propagation.observe.MemberView;
+import dev.portolan.propagation.observe.ViewChange;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Brings one object in one member to its desired state, and publishes why it cannot. */
+public final class CopyReconciler implements Reconciler<CopyKey> {
+    private final LeaderContext leader;
+    private final CopyWriter writer;
+    private final Function<Consumer<ClusterName>, Subscription> connections;
+    private final CopyEvents events;
+    private final Map<ClusterName, Member> members = new ConcurrentHashMap<>();
+
+    /** The snapshot that all members have been given. Guarded by this. */
+    private FederationSnapshot snapshot = FederationSnapshot.EMPTY;
+
+    private record Member(MemberCopies copies, ApplyStateMachine stateMachine) {}
+
+    /**
+     * @param connections subscribes to the members that get a new connection
+     */
+    public CopyReconciler(
+            LeaderContext leader,
+            CopyWriter writer,
+            Function<Consumer<ClusterName>, Subscription> connections) {
+        this.leader = leader;
+        this.writer = writer;
+        this.connections = connections;
+        events = new CopyEvents(leader);
+    }
+
+    @Override
+    public List<Subscription> subscribe(Consumer<CopyKey> enqueue) {
+        return List.of(
+                leader.feed().subscribe(this::onFederationChanged),
+                leader.views().subscribe(change -> onViewChanged(change, enqueue)),
+                connections.apply(name ->
+                        Optional.ofNullable(members.get(name))
+                                .ifPresent(member -> member.copies().retryFailures())));
+    }
+
+    private synchronized void onFederationChanged(FederationChange change) {
+        snapshot = change.after();
+        members.values().forEach(member -> member.copies().onFederationChanged(change));
+    }
+
+    private synchronized void onViewChanged(ViewChange change, Consumer<CopyKey> enqueue) {
+        ClusterName name = change.member();
+        members.computeIfAbsent(
+                        name,
+                        _ ->
+                                new Member(
+                                        new MemberCopies(
+                                                snapshot,
+                                                change.before(),
+                                                key -> enqueue.accept(new CopyKey(name, key))),
+                                        new ApplyStateMachine(
+                                                leader.federation(), leader.options())))
+                .copies()
+                .onViewChanged(change);
+        if (change.isRemoval()) {
+            members.remove(name);
+        }
+        if (!change.replicaCounts().isEmpty()) {
+            Maps.filterKeys(members, other -> !other.equals(name))
+                    .values()
+                    .forEach(other ->
+                            other.copies()
+                                    .onReplicasChanged(
+                                            change.replicaCounts(),
+                                            leader.views().replicaCounts()));
+        }
+    }
+
+    @Override
+    public ReconcileResult reconcile(CopyKey key) {
+        Member member = members.get(key.member());
+        return member == null
+                ? ReconcileResult.DONE
+                : member.copies()
+                        .begin(key.object())
+                        .map(attempt -> reconcile(key, member, attempt))
+                        .orElse(ReconcileResult.DONE);
+    }
+
+    private ReconcileResult reconcile(CopyKey key, Member member, MemberCopies.Attempt attempt) {
+        ApplyContext context = contextOf(attempt);
+        ApplyStateMachine stateMachine = member.stateMachine();
+        CopyState state;
+        try {
+            ApplyStateMachine.Step step =
+                    stateMachine.plan(
+                            key.object(),
+                            attempt.state(),
+                            context,
+                            attempt.holds(),
+                            leader.clock().instant());
+            state = step.state();
+            if (step.plan().writes()) {
+                if (!member.copies().tryWrite(attempt, step.plan().deletes())) {
+                    return ReconcileResult.DONE;
+                }
+                ApplyStateMachine.Result result =
+                        write(key.object(), step.plan(), context, member.copies());
+                events.onWritten(key, result);
+                state = stateMachine.record(state, result, leader.clock().instant());
+            }
+        } catch (RuntimeException e) {
+            finish(key, member, attempt, attempt.state());
+            throw e;
+        }
+        finish(key, member, attempt, state);
+        return stateMachine
+                .delayAfter(key.object(), state, context, leader.clock().instant())
+                .map(ReconcileResult::after)
+                .orElse(ReconcileResult.DONE);
+    }
+
+    private ApplyContext contextOf(MemberCopies.Attempt attempt) {
+        MemberView view = attempt.view();
+        FederationSnapshot.Member member =
+                attempt.snapshot().members().find(view.member()).orElseThrow();
+        return new ApplyContext(
+                member.cluster(),
+                attempt.snapshot().intents(),
+                view.derivedObjects().orElseThrow(),
+                view.managedObjects(),
+                leader.views().replicaCounts(),
+                view.facts(),
+                member.adoption(),
+                attempt.snapshot().controls());
+    }
+
+    private ApplyStateMachine.Result write(
+            ResourceKey key, CopyPlan plan, ApplyContext context, MemberCopies copies) {
+        return plan.apply()
+                .map(apply ->
+                        ApplyStateMachine.checkPrerequisites(apply, context, copies::failureOf)
+                                .orElseGet(() -> writer.apply(apply, context)))
+                .orElseGet(() -> writer.delete(key, context));
+    }
+
+    private void finish(CopyKey key, Member member, MemberCopies.Attempt attempt, CopyState state) {
+        leader.views()
+                .updateIfPresent(
+                        key.member(),
+                        view -> view.withOutcome(key.object(), state.problem(), state.finding()));
+        if (member.copies().finish(attempt, state)) {
+            leader.views().updateIfPresent(key.member(), MemberView::asPlanned);
+        }
+        events.onChanged(key, attempt.state(), state);
+    }
+}

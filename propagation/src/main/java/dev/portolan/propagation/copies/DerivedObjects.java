@@ -1,0 +1,227 @@
+package dev.portolan.propagation.copies;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.agent.AgentObjects;
+import dev.portolan.members.agent.LatencyPeer;
+import dev.portolan.members.connect.ApiCatalog;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.collection.PersistentSet;
+import dev.portolan.model.control.EventSink;
+import dev.portolan.model.control.SkippedObjectReporter;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ImmutableCopy;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceRanges;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.ServiceRef;
+import dev.portolan.propagation.desired.FederationSnapshot;
+import dev.portolan.propagation.imports.ImportPlanner;
+import dev.portolan.propagation.imports.MergedExport;
+import dev.portolan.propagation.observe.LeaderContext;
+import dev.portolan.propagation.observe.MemberInventory;
+import dev.portolan.propagation.observe.MemberView;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The objects that Portolan generates for one member: its imports, its agent's list of peers, and
+ * its inventory. A changed service costs the imports of its namespace. No I/O; not thread-safe.
+ */
+final class DerivedObjects {
+    private final ClusterName name;
+    private final LeaderContext leader;
+    private final ImportPlanner importPlanner;
+    private final Map<Namespace, Set<ResourceKey>> importKeys = new HashMap<>();
+    private Set<ResourceKey> inventoryKeys = Set.of();
+    private Set<MemberInventoryPlan.Warning> inventoryWarnings = Set.of();
+    private PersistentMap<ResourceKey, Document> objects = PersistentMap.empty();
+    private FederationSnapshot lastSnapshot = FederationSnapshot.EMPTY;
+    private MemberView lastView;
+
+    DerivedObjects(MemberView view, LeaderContext leader) {
+        this.leader = leader;
+        name = view.member();
+        lastView = view;
+        importPlanner =
+                new ImportPlanner(
+                        leader.federation(),
+                        FederationSnapshot.MEMORY_PER_NAMESPACE_BYTES,
+                        namespace ->
+                                warn(
+                                        SkippedObjectReporter.REASON,
+                                        "the imports of namespace "
+                                                + namespace
+                                                + " exceed its share of the control node's memory"
+                                                + " and are not updated; export less, or raise the"
+                                                + " Java heap size"));
+    }
+
+    /** Returns all of a MemberCluster that the derived objects of any member read. */
+    static List<Object> fieldsOf(FederationSnapshot.Member member) {
+        MemberCluster cluster = member.cluster();
+        return List.of(
+                member.object().content().at("metadata", "annotations"),
+                cluster.labels(),
+                cluster.spec(),
+                cluster.isServing(),
+                cluster.status().unreachable(),
+                cluster.status().clusterId(),
+                LatencyPeer.of(cluster));
+    }
+
+    static Set<String> apisOf(MemberView view) {
+        return view.inventory().map(MemberInventory::apis).orElse(Set.of());
+    }
+
+    /** Returns true if an object is or was part of an import. */
+    static boolean isImport(ResourceKey key, MemberView before, MemberView after) {
+        return Stream.of(before, after)
+                .map(view -> view.managedObjects().get(key))
+                .anyMatch(copy -> copy != null && ManagedMetadata.isImport(copy));
+    }
+
+    /** Returns the objects for a later state. */
+    Map<ResourceKey, Document> next(
+            FederationSnapshot snapshot, MemberView view, ApiCatalog catalog) {
+        FederationSnapshot.Member member = snapshot.members().find(name).orElseThrow();
+        var importer =
+                new ImportPlanner.Importer(
+                        member.cluster(),
+                        view.namespaces(),
+                        view.inventory()
+                                .map(MemberInventory::apis)
+                                .orElse(member.cluster().status().apis()),
+                        view.managedObjects());
+        Map<ClusterName, MemberCluster> members =
+                Maps.transformValues(snapshot.members(), FederationSnapshot.Member::cluster);
+        PersistentMap<ServiceRef, MergedExport> exported = snapshot.services().exported();
+        for (Namespace namespace : outdatedNamespaces(snapshot, view)) {
+            List<MergedExport> services =
+                    exported
+                            .keySet()
+                            .range(
+                                    new ServiceRef(namespace, ""),
+                                    service -> service.namespace().equals(namespace))
+                            .stream()
+                            .map(exported::get)
+                            .toList();
+            Set<ResourceKey> keys =
+                    replace(
+                            importKeys.getOrDefault(namespace, Set.of()),
+                            importPlanner.plan(
+                                    importer, services, members, leader.clock().instant()));
+            importKeys.compute(namespace, (_, _) -> keys.isEmpty() ? null : keys);
+        }
+        objects = objects.with(AgentObjects.PEERS, peersConfigMap(members.values()));
+        inventoryKeys = replace(inventoryKeys, inventoryObjects(snapshot, member, view, catalog));
+        lastSnapshot = snapshot;
+        lastView = view;
+        return objects;
+    }
+
+    private Set<Namespace> outdatedNamespaces(FederationSnapshot snapshot, MemberView view) {
+        boolean affectsAll =
+                !apisOf(view).equals(apisOf(lastView))
+                        || PersistentMap.changedKeys(lastSnapshot.members(), snapshot.members())
+                                .stream()
+                                .anyMatch(member ->
+                                        !lastSnapshot
+                                                .members()
+                                                .find(member)
+                                                .map(DerivedObjects::fieldsOf)
+                                                .equals(
+                                                        snapshot.members()
+                                                                .find(member)
+                                                                .map(DerivedObjects::fieldsOf)));
+        Set<Namespace> namespaces =
+                new HashSet<>(
+                        PersistentSet.changedElements(lastView.namespaces(), view.namespaces()));
+        PersistentMap.changedKeys(
+                        lastSnapshot.services().exported(), snapshot.services().exported())
+                .forEach(service -> namespaces.add(service.namespace()));
+        PersistentMap.changedKeys(lastView.managedObjects(), view.managedObjects()).stream()
+                .filter(key -> isImport(key, lastView, view))
+                .forEach(key -> namespaces.add(key.namespace()));
+        if (affectsAll) {
+            snapshot.services()
+                    .exported()
+                    .keySet()
+                    .forEach(service -> namespaces.add(service.namespace()));
+        }
+        return namespaces;
+    }
+
+    private Set<ResourceKey> replace(Set<ResourceKey> before, Map<ResourceKey, Document> after) {
+        Sets.difference(before, after.keySet()).forEach(key -> objects = objects.without(key));
+        after.forEach((key, object) -> objects = objects.with(key, object));
+        return ImmutableCopy.of(after.keySet());
+    }
+
+    private Map<ResourceKey, Document> inventoryObjects(
+            FederationSnapshot snapshot,
+            FederationSnapshot.Member member,
+            MemberView view,
+            ApiCatalog catalog) {
+        List<Document> properties =
+                ResourceRanges.ofType(view.localObjects().keySet(), ResourceType.CLUSTER_PROPERTIES)
+                        .stream()
+                        .map(view.localObjects()::get)
+                        .toList();
+        List<StoredObject> profiles =
+                ResourceRanges.ofType(snapshot.objects().keySet(), ResourceType.CLUSTER_PROFILES)
+                        .stream()
+                        .map(snapshot.objects()::get)
+                        .toList();
+        var plan =
+                MemberInventoryPlan.of(
+                        new MemberInventoryPlan.Input(
+                                member.object().content(),
+                                catalog,
+                                view.facts(),
+                                properties,
+                                profiles,
+                                leader.options().inventory(),
+                                leader.federation()));
+        Sets.difference(plan.warnings(), inventoryWarnings)
+                .forEach(warning -> warn(warning.reason(), warning.message()));
+        inventoryWarnings = plan.warnings();
+        // A user's template of the same name wins.
+        return Maps.filterKeys(plan.objects(), key -> snapshot.desired(key).isEmpty());
+    }
+
+    /**
+     * Builds the ConfigMap that lists the agent's probe targets. The list includes this member; the
+     * agent skips its own entry.
+     */
+    private Document peersConfigMap(Collection<MemberCluster> members) {
+        List<LatencyPeer> peers =
+                members.stream().flatMap(member -> LatencyPeer.of(member).stream()).toList();
+        var object =
+                Json.mapper().createObjectNode().put("apiVersion", "v1").put("kind", "ConfigMap");
+        var metadata =
+                object.withObject("/metadata")
+                        .put("namespace", AgentObjects.PEERS.namespace().name())
+                        .put("name", AgentObjects.PEERS.name());
+        metadata.withObject("/labels").put(ManagedMetadata.DERIVED, "peers");
+        object.withObject("/data").put(AgentObjects.PEERS_KEY, Json.array(peers).toString());
+        return ManagedMetadata.stamp(Document.wrap(object), leader.federation());
+    }
+
+    private void warn(String reason, String message) {
+        leader.recordOnMember(name, EventSink.Severity.Warning, reason, message);
+    }
+}

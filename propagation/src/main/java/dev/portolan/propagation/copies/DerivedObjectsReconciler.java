@@ -1,0 +1,114 @@
+package dev.portolan.propagation.copies;
+
+import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
+import dev.portolan.members.connect.ApiCatalog;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore.Subscription;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.propagation.desired.FederationChange;
+import dev.portolan.propagation.desired.FederationSnapshot;
+import dev.portolan.propagation.observe.LeaderContext;
+import dev.portolan.propagation.observe.MemberView;
+import dev.portolan.propagation.observe.ViewChange;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Publishes a member's {@link DerivedObjects} in its view, from where the {@link CopyReconciler}
+ * writes them.
+ */
+public final class DerivedObjectsReconciler implements Reconciler<ClusterName> {
+    private final LeaderContext leader;
+    private final Function<ClusterName, ApiCatalog> catalogs;
+    private final Map<ClusterName, DerivedObjects> members = new ConcurrentHashMap<>();
+
+    public DerivedObjectsReconciler(
+            LeaderContext leader, Function<ClusterName, ApiCatalog> catalogs) {
+        this.leader = leader;
+        this.catalogs = catalogs;
+    }
+
+    @Override
+    public List<Subscription> subscribe(Consumer<ClusterName> enqueue) {
+        return List.of(
+                leader.feed()
+                        .subscribe(change -> {
+                            if (affectsAllMembers(change)) {
+                                leader.views().all().keySet().forEach(enqueue);
+                            } else if (change.objects().stream()
+                                    .anyMatch(DerivedObjectsReconciler::isInventory)) {
+                                change.after()
+                                        .members()
+                                        .forEach((name, member) -> {
+                                            if (member.object()
+                                                    .content()
+                                                    .has(
+                                                            "metadata",
+                                                            "annotations",
+                                                            MemberInventoryPlan.COPY_ANNOTATION)) {
+                                                enqueue.accept(name);
+                                            }
+                                        });
+                            }
+                        }),
+                leader.views()
+                        .subscribe(change -> {
+                            if (affectsMember(change)) {
+                                enqueue.accept(change.member());
+                            }
+                        }));
+    }
+
+    private static boolean affectsAllMembers(FederationChange change) {
+        return !change.services().isEmpty()
+                || change.members().stream()
+                        .anyMatch(member -> change.changes(member, DerivedObjects::fieldsOf))
+                || change.desired().stream().anyMatch(DerivedObjectsReconciler::isInventory);
+    }
+
+    private static boolean isInventory(ResourceKey key) {
+        return key.type().equals(ResourceType.CLUSTER_PROFILES)
+                || key.type().equals(ResourceType.CLUSTER_PROPERTIES);
+    }
+
+    private static boolean affectsMember(ViewChange change) {
+        return change.changes(view ->
+                List.of(
+                        view.observed(),
+                        view.namespaces(),
+                        view.localObjects(),
+                        DerivedObjects.apisOf(view)))
+                || !change.types().isEmpty()
+                || change.objects().stream()
+                        .anyMatch(key ->
+                                DerivedObjects.isImport(key, change.before(), change.after()));
+    }
+
+    @Override
+    public ReconcileResult reconcile(ClusterName member) {
+        MemberView view = leader.views().view(member);
+        Optional<FederationSnapshot> snapshot =
+                leader.feed()
+                        .current()
+                        .filter(current ->
+                                view.observed() && current.members().containsKey(member));
+        if (snapshot.isEmpty()) {
+            members.remove(member);
+            return ReconcileResult.DONE;
+        }
+        Map<ResourceKey, Document> objects =
+                members.computeIfAbsent(member, _ -> new DerivedObjects(view, leader))
+                        .next(snapshot.get(), view, catalogs.apply(member));
+        leader.views().updateIfPresent(member, current -> current.withDerivedObjects(objects));
+        // The next run releases the old versions that this one has compared with.
+        return ReconcileResult.after(leader.options().resyncInterval());
+    }
+}

@@ -1,0 +1,195 @@
+package dev.portolan.propagation.copies;
+
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.propagation.apply.CopyState;
+import dev.portolan.propagation.apply.DependencyHold;
+import dev.portolan.propagation.apply.MemberReplicaCounts;
+import dev.portolan.propagation.desired.FederationChange;
+import dev.portolan.propagation.desired.FederationSnapshot;
+import dev.portolan.propagation.observe.MemberView;
+import dev.portolan.propagation.observe.ViewChange;
+
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The state of propagation to one member. It takes in each change together with the objects that it
+ * affects, so no object is planned on a change that its {@link WriteOrder} does not know yet. No
+ * I/O; thread-safe.
+ */
+final class MemberCopies {
+    /**
+     * The inputs of one reconciliation.
+     *
+     * @param holds the holds of all copies in the object's namespace
+     * @param change the number of the latest change that the inputs show
+     */
+    record Attempt(
+            ResourceKey key,
+            FederationSnapshot snapshot,
+            MemberView view,
+            CopyState state,
+            Set<DependencyHold> holds,
+            long change) {}
+
+    private final Consumer<ResourceKey> enqueue;
+    private final WriteOrder order;
+    private final Map<ResourceKey, CopyState> states = new HashMap<>();
+    private final Map<DependencyHold, Multiset<Namespace>> holds =
+            new EnumMap<>(DependencyHold.class);
+    private final SetMultimap<Namespace, ResourceKey> waiting = HashMultimap.create();
+    private Set<ResourceKey> unplanned = new HashSet<>();
+    private FederationSnapshot snapshot;
+    private MemberView view;
+
+    MemberCopies(FederationSnapshot snapshot, MemberView view, Consumer<ResourceKey> enqueue) {
+        this.snapshot = snapshot;
+        this.view = view;
+        this.enqueue = enqueue;
+        order = new WriteOrder(enqueue);
+    }
+
+    synchronized void onFederationChanged(FederationChange change) {
+        boolean wasWritable = isWritable();
+        snapshot = change.after();
+        if (change.reconfigures(view.member())) {
+            retryFailures();
+        }
+        onChanged(wasWritable, () -> AffectedCopies.by(change, view));
+    }
+
+    synchronized void onViewChanged(ViewChange change) {
+        boolean wasWritable = isWritable();
+        view = change.after();
+        if (!change.types().isEmpty()) {
+            retryFailures();
+        }
+        onChanged(wasWritable, () -> AffectedCopies.by(change, snapshot));
+    }
+
+    /** Follows the replica counts of workloads in another member. */
+    synchronized void onReplicasChanged(
+            Set<ResourceKey> workloads,
+            Map<ResourceKey, Map<ClusterName, MemberReplicaCounts>> counts) {
+        onChanged(
+                isWritable(),
+                () ->
+                        Sets.filter(
+                                workloads,
+                                key ->
+                                        AffectedCopies.isMoving(
+                                                key,
+                                                snapshot,
+                                                view,
+                                                counts.getOrDefault(key, Map.of()))));
+    }
+
+    /** Ends every backoff, because a cause of failures may be gone. */
+    synchronized void retryFailures() {
+        states.replaceAll((key, state) -> {
+            if (state.failure().isEmpty()) {
+                return state;
+            }
+            enqueue.accept(key);
+            return state.withoutBackoff();
+        });
+    }
+
+    private void onChanged(boolean wasWritable, Supplier<Set<ResourceKey>> affected) {
+        if (wasWritable && isWritable()) {
+            order.onChanged(affected.get());
+        } else if (isWritable()) {
+            unplanned = AffectedCopies.all(snapshot, view);
+            unplanned.addAll(states.keySet());
+            unplanned.addAll(order.pending());
+            order.onChanged(unplanned);
+        }
+    }
+
+    private boolean isWritable() {
+        return view.health().acceptsWrites()
+                && view.observed()
+                && view.derivedObjects().isPresent()
+                && snapshot.members().containsKey(view.member());
+    }
+
+    /** Returns the inputs for an object; empty while the member takes no writes. */
+    synchronized Optional<Attempt> begin(ResourceKey key) {
+        return isWritable()
+                ? Optional.of(
+                        new Attempt(
+                                key,
+                                snapshot,
+                                view,
+                                states.getOrDefault(key, CopyState.EMPTY),
+                                holdsIn(key.namespace()),
+                                order.latestChange()))
+                : Optional.empty();
+    }
+
+    /**
+     * Returns true if the planned write may be made. Otherwise the attempt ends, and is repeated
+     * later.
+     */
+    synchronized boolean tryWrite(Attempt attempt, boolean isDelete) {
+        if (isDelete && !attempt.holds().equals(holdsIn(attempt.key().namespace()))) {
+            enqueue.accept(attempt.key());
+            return false;
+        }
+        return order.tryWrite(attempt.key(), isDelete);
+    }
+
+    /**
+     * Ends an attempt. Returns true if every object has now been planned since the member took
+     * writes.
+     */
+    synchronized boolean finish(Attempt attempt, CopyState state) {
+        ResourceKey key = attempt.key();
+        Namespace namespace = key.namespace();
+        Set<DependencyHold> before = holdsIn(namespace);
+        attempt.state().holds().forEach(hold -> namespacesWith(hold).remove(namespace));
+        state.holds().forEach(hold -> namespacesWith(hold).add(namespace));
+        states.compute(key, (_, _) -> state.equals(CopyState.EMPTY) ? null : state);
+        waiting.remove(namespace, key);
+        if (!holdsIn(namespace).containsAll(before)) {
+            waiting.get(namespace).forEach(enqueue);
+        }
+        if (state.waiting().isPresent()) {
+            waiting.put(namespace, key);
+            if (!holdsIn(namespace).containsAll(attempt.holds())) {
+                enqueue.accept(key);
+            }
+        }
+        order.onReconciled(key, attempt.change());
+        return unplanned.remove(key) && unplanned.isEmpty();
+    }
+
+    /** Returns the message of an object's last write, if that has failed. */
+    synchronized Optional<String> failureOf(ResourceKey key) {
+        return states.getOrDefault(key, CopyState.EMPTY).failure().map(CopyState.Failure::message);
+    }
+
+    private Set<DependencyHold> holdsIn(Namespace namespace) {
+        return Set.copyOf(
+                Maps.filterValues(holds, namespaces -> namespaces.contains(namespace)).keySet());
+    }
+
+    private Multiset<Namespace> namespacesWith(DependencyHold hold) {
+        return holds.computeIfAbsent(hold, _ -> HashMultiset.create());
+    }
+}

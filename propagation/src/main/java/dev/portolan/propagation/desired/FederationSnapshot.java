@@ -1,0 +1,126 @@
+package dev.portolan.propagation.desired;
+
+import dev.portolan.model.cluster.AdoptionScope;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.collection.PersistentIndex;
+import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.collection.PersistentSet;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.ServiceRef;
+import dev.portolan.propagation.ExportSettings;
+import dev.portolan.propagation.apply.DesiredObject;
+import dev.portolan.propagation.apply.DesiredState;
+import dev.portolan.propagation.apply.PlacedWorkload;
+import dev.portolan.propagation.apply.PropagationControls;
+import dev.portolan.propagation.imports.MergedExport;
+import dev.portolan.propagation.staging.Staging;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The control cluster's objects at one revision, and what follows from them for the members.
+ * Immutable; versions share structure.
+ *
+ * @param objects all stored objects except Events
+ * @param placements the readable Placements, by their own keys
+ * @param users the keys of the Placements that refer to each object
+ * @param intents the objects that each member should have
+ * @param customStatusTypes the custom types whose status is aggregated from members
+ */
+public record FederationSnapshot(
+        PersistentMap<ResourceKey, StoredObject> objects,
+        PersistentMap<ClusterName, Member> members,
+        PersistentMap<ResourceKey, PlacedWorkload> placements,
+        PersistentIndex<ResourceKey, ResourceKey> users,
+        DesiredState intents,
+        PropagationControls controls,
+        Staging staging,
+        PersistentSet<ResourceType> customStatusTypes,
+        Services services) {
+    public static final FederationSnapshot EMPTY =
+            new FederationSnapshot(
+                    PersistentMap.empty(),
+                    PersistentMap.empty(),
+                    PersistentMap.empty(),
+                    PersistentIndex.empty(),
+                    DesiredState.EMPTY,
+                    PropagationControls.NONE,
+                    Staging.NONE,
+                    PersistentSet.empty(),
+                    Services.NONE);
+
+    /**
+     * The memory budget for the propagated copies of one namespace. Its imports have a separate
+     * budget of the same size.
+     */
+    public static final long MEMORY_PER_NAMESPACE_BYTES = Runtime.getRuntime().maxMemory() / 4;
+
+    /** A MemberCluster in stored and parsed form. */
+    public record Member(StoredObject object, MemberCluster cluster, AdoptionScope adoption) {
+        static Member read(StoredObject object) {
+            return new Member(
+                    object,
+                    MemberCluster.read(object.content()),
+                    AdoptionScope.of(object.content()));
+        }
+    }
+
+    /**
+     * @param exports the settings of each ServiceExport in the control cluster, which covers all
+     *     members
+     * @param exported the services available for import
+     * @param externalNames the services that are of type ExternalName in a member
+     */
+    public record Services(
+            PersistentMap<ServiceRef, ExportSettings> exports,
+            PersistentMap<ServiceRef, MergedExport> exported,
+            PersistentSet<ServiceRef> externalNames) {
+        static final Services NONE =
+                new Services(PersistentMap.empty(), PersistentMap.empty(), PersistentSet.empty());
+    }
+
+    /** Reads a whole store, not atomically across types. */
+    public static FederationSnapshot read(ResourceStore store) {
+        Map<ResourceKey, StoredObject> objects = new HashMap<>();
+        store.types().stream()
+                .filter(FederationSnapshot::includes)
+                .flatMap(type ->
+                        store.list(type, Namespace.NONE, ReadConsistency.LOCAL).items().stream())
+                .forEach(object -> objects.put(object.key(), object));
+        return new FederationIndex().update(PersistentMap.copyOf(objects), PersistentMap.empty());
+    }
+
+    static boolean includes(ResourceType type) {
+        return !type.equals(ResourceType.EVENTS);
+    }
+
+    /** Returns an object that members should have, if it is one. */
+    public Optional<DesiredObject> desired(ResourceKey key) {
+        return intents.byKey().find(key);
+    }
+
+    /** Returns the Placement that places an object. */
+    public Optional<Placement> placementOf(ResourceKey key) {
+        return usersOf(key).stream()
+                .filter(user -> user.workload().equals(key))
+                .map(PlacedWorkload::placement)
+                .findAny();
+    }
+
+    /** Returns the Placements that refer to an object, as the placed one or otherwise. */
+    public List<PlacedWorkload> usersOf(ResourceKey key) {
+        return users.get(key).stream()
+                .flatMap(placement -> placements.find(placement).stream())
+                .toList();
+    }
+}

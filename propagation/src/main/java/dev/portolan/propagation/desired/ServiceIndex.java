@@ -1,0 +1,105 @@
+package dev.portolan.propagation.desired;
+
+import com.google.common.collect.Table;
+import com.google.common.collect.TreeBasedTable;
+
+import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.service.MemberService;
+import dev.portolan.model.workload.ServiceRef;
+import dev.portolan.propagation.ExportSettings;
+import dev.portolan.propagation.imports.MergedExport;
+
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Keeps the exported services up to date, at the cost of one service for each change. Not
+ * thread-safe.
+ */
+final class ServiceIndex {
+    private final Map<ResourceKey, ServiceRef> serviceOfReport = new HashMap<>();
+    private final Table<ServiceRef, ResourceKey, MergedExport.ReportedService> reports =
+            TreeBasedTable.create();
+    private FederationSnapshot.Services services = FederationSnapshot.Services.NONE;
+
+    FederationSnapshot.Services update(
+            PersistentMap<ResourceKey, StoredObject> objects, Set<ResourceKey> changed) {
+        Set<ServiceRef> outdated = new HashSet<>();
+        for (ResourceKey key : changed) {
+            if (key.type().equals(ResourceType.SERVICE_EXPORTS)) {
+                outdated.add(new ServiceRef(key.namespace(), key.name()));
+            } else if (key.type().equals(ResourceType.MEMBER_SERVICES)) {
+                replaceReport(key, objects.find(key), outdated);
+            }
+        }
+        outdated.forEach(service ->
+                merge(
+                        service,
+                        objects.find(
+                                new ResourceKey(
+                                        ResourceType.SERVICE_EXPORTS,
+                                        service.namespace(),
+                                        service.name()))));
+        return services;
+    }
+
+    private void replaceReport(
+            ResourceKey key, Optional<StoredObject> stored, Set<ServiceRef> outdated) {
+        ServiceRef before = serviceOfReport.remove(key);
+        if (before != null) {
+            reports.remove(before, key);
+            outdated.add(before);
+        }
+        stored.ifPresent(object ->
+                StoredObjects.parse(object, MemberService::read)
+                        .ifPresent(report -> {
+                            var service =
+                                    new ServiceRef(report.namespace(), report.spec().service());
+                            serviceOfReport.put(key, service);
+                            reports.put(
+                                    service,
+                                    key,
+                                    new MergedExport.ReportedService(object.created(), report));
+                            outdated.add(service);
+                        }));
+    }
+
+    private void merge(ServiceRef service, Optional<StoredObject> export) {
+        List<MergedExport.ReportedService> reported = List.copyOf(reports.row(service).values());
+        Map<ServiceRef, Instant> since =
+                export.map(object ->
+                                Map.of(
+                                        service,
+                                        StoredObjects.parse(object, Document::createdAt)
+                                                .flatMap(time -> time)
+                                                .orElse(Instant.EPOCH)))
+                        .orElse(Map.of());
+        services =
+                new FederationSnapshot.Services(
+                        services.exports()
+                                .updated(
+                                        service,
+                                        export.map(object ->
+                                                StoredObjects.parse(object, ExportSettings::of)
+                                                        .orElse(ExportSettings.NONE))),
+                        services.exported()
+                                .updated(
+                                        service,
+                                        MergedExport.of(since, reported).stream().findAny()),
+                        services.externalNames()
+                                .updated(
+                                        service,
+                                        reported.stream()
+                                                .anyMatch(report ->
+                                                        report.service().spec().externalName())));
+    }
+}

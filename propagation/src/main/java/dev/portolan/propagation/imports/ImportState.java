@@ -1,0 +1,101 @@
+package dev.portolan.propagation.imports;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The state of one import in one member, from which its ServiceImport is built. Pure.
+ *
+ * @param existing the ServiceImport that the member has
+ * @param derivedService the derived Service, once it has a cluster IP
+ * @param unroutable exporters with neither a gateway nor the member's pod network
+ */
+record ImportState(
+        MergedExport service,
+        Optional<Document> existing,
+        Optional<Document> derivedService,
+        List<ClusterName> unroutable) {
+    private static final String READY = "Ready";
+
+    /**
+     * Builds the ServiceImport. Returns empty while a new import waits for its cluster IP, so that
+     * no client sees it without one.
+     */
+    Optional<ObjectNode> serviceImport(String apiVersion, Instant now) {
+        if (awaitsAddress() && existing.isEmpty()) {
+            return Optional.empty();
+        }
+        ObjectNode object =
+                ImportNames.newObject(
+                        apiVersion, "ServiceImport", service.service(), service.service().name());
+        ImportSpec.fill(object, service, ips());
+        object.withObject("/status")
+                .put("endpointSliceObjects", "Present")
+                .set("conditions", Json.array(conditions(now)));
+        return Optional.of(object);
+    }
+
+    private boolean awaitsAddress() {
+        return !service.headless() && derivedService.isEmpty();
+    }
+
+    private List<String> ips() {
+        return service.headless() || derivedService.isEmpty()
+                ? List.of()
+                : DerivedService.importIps(derivedService.get(), families());
+    }
+
+    private List<String> families() {
+        return service.resolution().traffic().ipFamilies();
+    }
+
+    /**
+     * Returns the conditions. The initial transition time comes from the objects, not the clock.
+     * Otherwise every plan would differ from the last until the write is observed, and a failing
+     * write would never back off.
+     */
+    private List<Condition> conditions(Instant now) {
+        List<Condition> before =
+                existing.stream()
+                        .flatMap(object -> object.items("status", "conditions").stream())
+                        .filter(condition -> condition.path("type").asText().equals(READY))
+                        .map(condition -> Json.read(condition, Condition.class))
+                        .toList();
+        Instant since =
+                before.isEmpty()
+                        ? derivedService.flatMap(Document::createdAt).orElse(service.since())
+                        : now;
+        return readyCondition(since.truncatedTo(ChronoUnit.SECONDS)).mergeInto(before);
+    }
+
+    private Condition readyCondition(Instant since) {
+        if (awaitsAddress()) {
+            String name = ImportNames.serviceName(service.service().name());
+            return Condition.of(
+                    READY, false, "Pending", "Service " + name + " has no cluster IP yet", since);
+        }
+        if (!service.headless() && ips().isEmpty()) {
+            String message = "this cluster has no service network for " + families();
+            return Condition.of(READY, false, "IPFamilyNotSupported", message, since);
+        }
+        if (unroutable.isEmpty()) {
+            return Condition.of(READY, true, READY, "the service is imported", since);
+        }
+        boolean usable = unroutable.size() < service.exporters().size();
+        String message =
+                "there is no route to the endpoints in "
+                        + unroutable
+                        + ": give the members the same spec.podNetwork, or give the Service a load"
+                        + " balancer";
+        return Condition.of(READY, usable, usable ? READY : "NoRoute", message, since);
+    }
+}

@@ -1,0 +1,180 @@
+package dev.portolan.propagation.imports;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.service.MemberService;
+import dev.portolan.model.service.ServiceEndpoint;
+import dev.portolan.model.service.ServicePort;
+import dev.portolan.model.service.TrafficSettings;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Builds the EndpointSlices of one imported service in one member cluster (KEP-1645, <i>Tracking
+ * Endpoints</i>). A slice has the endpoints of one exporter, and only the ports that this exporter
+ * serves. Pods in the importer's pod network are reached directly, all others through their
+ * cluster's gateway. Pure.
+ */
+final class ImportedSlices {
+    /** The maximum number of endpoints that Kubernetes accepts in one slice. */
+    private static final int MAX_ENDPOINTS = 1_000;
+
+    private final MergedExport service;
+    private final MemberCluster importer;
+    private final Map<ClusterName, MemberCluster> members;
+    private final EndpointTopology topology;
+
+    ImportedSlices(
+            MergedExport service, MemberCluster importer, Map<ClusterName, MemberCluster> members) {
+        this.service = service;
+        this.importer = importer;
+        this.members = members;
+        this.topology = new EndpointTopology(service, importer, members);
+    }
+
+    /** Returns the exporters that have neither a gateway nor the importer's pod network. */
+    List<ClusterName> unroutable() {
+        return service.exporters().stream()
+                .filter(exporter -> !isRoutable(exporter))
+                .map(MemberService.Spec::cluster)
+                .toList();
+    }
+
+    List<ObjectNode> build() {
+        List<ServicePort> ports = service.resolution().ports();
+        List<MemberService.Spec> exporters =
+                service.exporters().stream()
+                        .filter(this::isRoutable)
+                        .filter(exporter -> !service.resolution().lostEveryPort(exporter.ports()))
+                        .toList();
+        Set<ClusterName> preferred = ImportRoutes.selectExporters(importer, exporters, members);
+        // A drained or unhealthy exporter still serves the ports that no better exporter has.
+        Map<ClusterName, List<ServicePort>> activePorts = new HashMap<>();
+        for (ServicePort port : ports) {
+            var backing =
+                    exporters.stream()
+                            .filter(candidate -> backingPort(port, candidate).isPresent())
+                            .toList();
+            for (ClusterName active : ImportRoutes.selectExporters(importer, backing, members)) {
+                activePorts.computeIfAbsent(active, _ -> new ArrayList<>()).add(port);
+            }
+        }
+        List<ObjectNode> slices = new ArrayList<>();
+        for (MemberService.Spec exporter : exporters) {
+            ClusterName source = exporter.cluster();
+            boolean active = preferred.contains(source) || activePorts.containsKey(source);
+            for (String family : service.resolution().traffic().ipFamilies()) {
+                slices.addAll(
+                        buildSlices(
+                                exporter, family, activePorts.getOrDefault(source, ports), active));
+            }
+        }
+        return slices;
+    }
+
+    private List<ObjectNode> buildSlices(
+            MemberService.Spec exporter, String family, List<ServicePort> ports, boolean active) {
+        Map<List<ServicePort>, List<ServiceEndpoint>> byPorts = new LinkedHashMap<>();
+        for (ServiceEndpoint endpoint : targets(exporter)) {
+            if (TrafficSettings.familyOf(endpoint.address()).equals(family)) {
+                byPorts.computeIfAbsent(listeningPorts(exporter, endpoint), _ -> new ArrayList<>())
+                        .add(endpoint);
+            }
+        }
+        List<ObjectNode> slices = new ArrayList<>();
+        byPorts.forEach((listening, endpoints) -> {
+            for (int from = 0; from < endpoints.size(); from += MAX_ENDPOINTS) {
+                ObjectNode slice = emptySlice(exporter.cluster(), family, slices.size());
+                endpoints.stream()
+                        .skip(from)
+                        .limit(MAX_ENDPOINTS)
+                        .forEach(endpoint ->
+                                addEndpoint(slice, exporter.cluster(), endpoint, active));
+                slice.set("ports", Json.array(slicePorts(ports, exporter, listening)));
+                slices.add(slice);
+            }
+        });
+        return slices;
+    }
+
+    private boolean isRoutable(MemberService.Spec exporter) {
+        return isDirect(exporter) || !exporter.gatewayAddresses().isEmpty();
+    }
+
+    private boolean isDirect(MemberService.Spec exporter) {
+        MemberCluster member = members.get(exporter.cluster());
+        return member != null && importer.sharesPodNetworkWith(member);
+    }
+
+    private List<ServiceEndpoint> targets(MemberService.Spec exporter) {
+        if (isDirect(exporter)) {
+            return exporter.endpoints();
+        }
+        boolean anyReady = exporter.readyEndpoints() > 0;
+        return exporter.gatewayAddresses().stream()
+                .map(address -> new ServiceEndpoint(address, Optional.empty(), anyReady))
+                .toList();
+    }
+
+    private List<ServicePort> listeningPorts(
+            MemberService.Spec exporter, ServiceEndpoint endpoint) {
+        if (!isDirect(exporter) || exporter.targetPorts().isEmpty()) {
+            return exporter.ports();
+        }
+        return endpoint.ports().isEmpty() ? exporter.targetPorts() : endpoint.ports();
+    }
+
+    private List<ServicePort> slicePorts(
+            List<ServicePort> imported, MemberService.Spec exporter, List<ServicePort> listening) {
+        List<ServicePort> ports = new ArrayList<>();
+        for (ServicePort port : imported) {
+            backingPort(port, exporter)
+                    .flatMap(exporterPort -> exporterPort.findSameName(listening))
+                    .ifPresent(target ->
+                            ports.add(ImportNames.namedPort(service, port, target.port())));
+        }
+        return ports;
+    }
+
+    private Optional<ServicePort> backingPort(ServicePort port, MemberService.Spec exporter) {
+        return service.resolution().backingPort(port, exporter.ports());
+    }
+
+    private ObjectNode emptySlice(ClusterName source, String family, int index) {
+        String name =
+                ImportNames.sliceName(service.service().name(), source)
+                        + (family.equals("IPv6") ? ".ipv6" : "")
+                        + (index > 0 ? "." + (index + 1) : "");
+        ObjectNode slice =
+                ImportNames.newObject(
+                        "discovery.k8s.io/v1", "EndpointSlice", service.service(), name);
+        ObjectNode labels =
+                slice.withObject("/metadata/labels")
+                        .put(ImportNames.SOURCE_CLUSTER, source.value())
+                        .put("endpointslice.kubernetes.io/managed-by", "portolan");
+        if (!service.headless()) {
+            labels.put(
+                    "kubernetes.io/service-name",
+                    ImportNames.serviceName(service.service().name()));
+        }
+        return slice.put("addressType", family);
+    }
+
+    private void addEndpoint(
+            ObjectNode slice, ClusterName source, ServiceEndpoint endpoint, boolean active) {
+        ObjectNode entry = slice.withArray("/endpoints").addObject();
+        entry.withArray("/addresses").add(endpoint.address());
+        endpoint.hostname().ifPresent(hostname -> entry.put("hostname", hostname));
+        entry.withObject("/conditions").put("ready", endpoint.ready() && active);
+        topology.addTopology(entry, source, endpoint);
+    }
+}

@@ -1,0 +1,174 @@
+package dev.portolan.propagation.observe;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.members.FederationUid;
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.cluster.WorkloadAdoption;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.MessageText;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.workload.PodRequest;
+import dev.portolan.model.workload.RolloutHistory;
+import dev.portolan.propagation.apply.DesiredObject;
+
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Reduces a member's objects to the fields that {@link MemberViewBuilder} and {@link ObservedPod}
+ * read, before they enter the informer cache. This saves memory, because controllers copy a
+ * template of up to 1.5 MB into every pod, ReplicaSet, Job and claim. Propagated objects stay
+ * complete for drift detection. Pure.
+ */
+final class CachedFields {
+    private static final Set<String> TERMINAL_PHASES = Set.of("Succeeded", "Failed");
+
+    private CachedFields() {}
+
+    /** Returns the part to cache; empty for a terminated pod that has no template. */
+    static Optional<Document> reduce(ResourceType type, Document object, FederationUid federation) {
+        boolean isPropagated =
+                ManagedMetadata.isManagedBy(object, federation)
+                        && object.at("metadata", "ownerReferences").isEmpty();
+        if (type.equals(ResourceType.PODS)) {
+            if (isPropagated
+                    && !ManagedMetadata.contentDigest(object).isEmpty()
+                    && hasValidRequests(object)) {
+                return Optional.of(object);
+            }
+            return TERMINAL_PHASES.contains(object.text("status", "phase"))
+                    ? Optional.empty()
+                    : Optional.of(reducePod(object));
+        }
+        if (type.equals(ResourceType.EVENTS)) {
+            return Optional.of(reduceEvent(object));
+        }
+        boolean hasTemplate =
+                DesiredObject.isWorkload(type)
+                        || type.equals(ResourceType.CRON_JOBS)
+                        || type.equals(ResourceType.VOLUME_CLAIMS);
+        return Optional.of(hasTemplate && !isPropagated ? reduceWorkloadOrClaim(object) : object);
+    }
+
+    /**
+     * A user of the member can forge the label, so a complete pod must not invalidate the inventory
+     * either.
+     */
+    private static boolean hasValidRequests(Document pod) {
+        try {
+            var _ = PodRequest.of(pod.at("spec"));
+            return true;
+        } catch (DocumentException beyondLimits) {
+            return false;
+        }
+    }
+
+    private static Document reducePod(Document pod) {
+        ObjectNode root = reduceMetadata(pod);
+        ObjectNode spec = copyFields(pod.at("spec"), root.putObject("spec"), "nodeName");
+        spec.putArray("containers")
+                .addObject()
+                .putObject("resources")
+                .set("requests", totalRequests(pod));
+        if (pod.has("metadata", "ownerReferences") && hasValidRequests(pod)) {
+            CachedWorkloads.cacheRequests(pod.at("spec"), spec);
+        }
+        ArrayNode conditions =
+                copyFields(pod.at("status"), root.putObject("status"), "phase", "startTime")
+                        .putArray("conditions");
+        for (JsonNode condition : pod.at("status", "conditions")) {
+            if (condition.path("type").asText().equals("Ready")) {
+                copyFields(
+                        condition, conditions.addObject(), "type", "status", "lastTransitionTime");
+            } else if (condition.path("reason").asText().equals("Unschedulable")) {
+                copyFields(
+                                condition,
+                                conditions.addObject(),
+                                "type",
+                                "status",
+                                "reason",
+                                "lastTransitionTime")
+                        .put("message", MessageText.abbreviate(condition.path("message").asText()));
+            }
+        }
+        ContainerTrouble.retain(pod, root);
+        return Document.wrap(root);
+    }
+
+    private static ObjectNode totalRequests(Document pod) {
+        ObjectNode requests = Json.mapper().createObjectNode();
+        try {
+            PodRequest.of(pod.at("spec")).toResourceList().forEach(requests::put);
+            return requests.without("pods");
+        } catch (DocumentException beyondLimits) {
+            // With nodeName, any tenant can bind a pod that requests 100E. It must not invalidate
+            // the inventory.
+            return requests;
+        }
+    }
+
+    private static Document reduceEvent(Document event) {
+        ObjectNode root =
+                copyFields(event.node(), Json.mapper().createObjectNode(), "lastTimestamp");
+        copyFields(event.at("involvedObject"), root.putObject("involvedObject"), "uid");
+        return Document.wrap(root.put("message", MessageText.abbreviate(event.text("message"))));
+    }
+
+    private static Document reduceWorkloadOrClaim(Document object) {
+        ObjectNode root = copyFields(object.node(), reduceMetadata(object), "kind");
+        copyFields(
+                object.at("metadata", "labels"),
+                root.withObject("/metadata/labels"),
+                ManagedMetadata.FEDERATION);
+        if (WorkloadAdoption.isAllowedBy(object)) {
+            root.withObject("/metadata/annotations").put(WorkloadAdoption.ANNOTATION, "true");
+        }
+        if (object.has("metadata", "labels", "pod-template-hash")) {
+            copyFields(
+                    object.at("metadata", "annotations"),
+                    root.withObject("/metadata/annotations"),
+                    RolloutHistory.DEPLOYMENT_REVISION);
+        }
+        copyFields(object.at("spec"), root.putObject("spec"), "replicas");
+        copyFields(object.at("status"), root.putObject("status"), "phase");
+        return Document.wrap(root);
+    }
+
+    private static ObjectNode reduceMetadata(Document object) {
+        ObjectNode root = Json.mapper().createObjectNode();
+        ObjectNode metadata =
+                copyFields(
+                        object.at("metadata"),
+                        root.putObject("metadata"),
+                        "namespace",
+                        "name",
+                        "uid",
+                        "creationTimestamp",
+                        "deletionTimestamp");
+        for (JsonNode owner : object.at("metadata", "ownerReferences")) {
+            copyFields(
+                    owner,
+                    metadata.withArrayProperty("ownerReferences").addObject(),
+                    "apiVersion",
+                    "kind",
+                    "name",
+                    "uid",
+                    "controller");
+        }
+        return root;
+    }
+
+    private static ObjectNode copyFields(JsonNode from, ObjectNode to, String... fields) {
+        for (String field : fields) {
+            if (from.hasNonNull(field)) {
+                to.set(field, from.get(field));
+            }
+        }
+        return to;
+    }
+}

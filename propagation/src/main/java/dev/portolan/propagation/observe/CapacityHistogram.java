@@ -1,0 +1,70 @@
+package dev.portolan.propagation.observe;
+
+import dev.portolan.model.cluster.NodeShape;
+import dev.portolan.model.quantity.ResourceVector;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Gatherers;
+
+/**
+ * Summarizes a member's nodes as a histogram of {@link NodeShape}s: nodes of one pool with equal
+ * allocatable and free capacity. Up to {@link #MAX_EXACT_SHAPES} shapes, the histogram is exact.
+ * Beyond that, similar shapes of a pool are replaced by their mean, which preserves the totals
+ * except for rounding and exceeds the limit by at most one shape per pool. Pure.
+ */
+final class CapacityHistogram {
+    static final int MAX_EXACT_SHAPES = 256;
+
+    private static final Comparator<NodeShape> LARGEST_FIRST =
+            Comparator.comparingLong((NodeShape shape) ->
+                            shape.free().extended().values().stream()
+                                    .mapToLong(Long::longValue)
+                                    .sum())
+                    .thenComparing(shape -> shape.free().cpu())
+                    .thenComparing(shape -> shape.free().memory())
+                    .thenComparing(NodeShape::toString)
+                    .reversed();
+
+    private CapacityHistogram() {}
+
+    /**
+     * @param nodes one shape for each node
+     */
+    static List<NodeShape> of(List<NodeShape> nodes) {
+        Map<NodeShape, Integer> counts = new HashMap<>();
+        nodes.forEach(node -> counts.merge(node, 1, Integer::sum));
+        Map<Integer, List<NodeShape>> byPool = new TreeMap<>();
+        counts.forEach((node, count) ->
+                byPool.computeIfAbsent(node.pool(), _ -> new ArrayList<>())
+                        .add(new NodeShape(node.allocatable(), node.free(), count, node.pool())));
+        int shapesPerBucket = Math.ceilDiv(counts.size(), MAX_EXACT_SHAPES);
+        return byPool.values().stream()
+                .flatMap(shapes ->
+                        shapes.stream()
+                                .sorted(LARGEST_FIRST)
+                                .gather(Gatherers.windowFixed(shapesPerBucket)))
+                .map(CapacityHistogram::mean)
+                .toList();
+    }
+
+    private static NodeShape mean(List<NodeShape> shapes) {
+        ResourceVector allocatable = ResourceVector.ZERO;
+        ResourceVector free = ResourceVector.ZERO;
+        int count = 0;
+        for (NodeShape shape : shapes) {
+            allocatable = allocatable.plus(shape.allocatable().times(shape.count()));
+            free = free.plus(shape.free().times(shape.count()));
+            count += shape.count();
+        }
+        return new NodeShape(
+                allocatable.dividedBy(count),
+                free.dividedBy(count),
+                count,
+                shapes.getFirst().pool());
+    }
+}

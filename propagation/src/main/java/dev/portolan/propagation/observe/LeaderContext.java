@@ -1,0 +1,64 @@
+package dev.portolan.propagation.observe;
+
+import dev.portolan.members.FederationUid;
+import dev.portolan.members.MembersOptions;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.control.EventSink;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.propagation.apply.CopyKey;
+import dev.portolan.propagation.desired.FederationFeed;
+import dev.portolan.propagation.desired.FederationSnapshot;
+
+import java.time.InstantSource;
+
+/**
+ * The caches and ports that the controllers of members share during one term as leader.
+ *
+ * @param views the latest view of each member
+ * @param reportedViews the latest view of each member that its MemberCluster's status reflects
+ */
+public record LeaderContext(
+        ResourceStore store,
+        EventSink events,
+        FederationFeed feed,
+        MemberStatusCache views,
+        MemberStatusCache reportedViews,
+        FederationUid federation,
+        MembersOptions options,
+        InstantSource clock) {
+    /** Records an event about a MemberCluster, if it exists. */
+    public void recordOnMember(
+            ClusterName member, EventSink.Severity severity, String reason, String message) {
+        store.get(MemberCluster.key(member), ReadConsistency.LOCAL)
+                .ifPresent(object -> events.record(object, severity, reason, message));
+    }
+
+    /** Records an event about a copy on its template, or else on its member. */
+    public void recordOnCopy(
+            CopyKey copy, EventSink.Severity severity, String reason, String message) {
+        feed.current()
+                .flatMap(snapshot -> snapshot.desired(copy.object()))
+                .ifPresentOrElse(
+                        desired -> events.record(desired.template(), severity, reason, message),
+                        () ->
+                                recordOnMember(
+                                        copy.member(),
+                                        severity,
+                                        reason,
+                                        copy.object() + ": " + message));
+    }
+
+    /**
+     * Returns true if the store has another version of an object than a snapshot. A write would
+     * then conflict, and the next snapshot will announce the change.
+     */
+    public boolean isOutdated(FederationSnapshot snapshot, ResourceKey key) {
+        return !store.get(key, ReadConsistency.LOCAL)
+                .map(StoredObject::revision)
+                .equals(snapshot.objects().find(key).map(StoredObject::revision));
+    }
+}

@@ -1,0 +1,326 @@
+package dev.portolan.propagation.observe;
+
+import dev.portolan.members.FederationUid;
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.MembersOptions;
+import dev.portolan.members.agent.AgentReport;
+import dev.portolan.members.connect.ApiCatalog;
+import dev.portolan.members.connect.MemberConnection;
+import dev.portolan.members.connect.ProbeFailure;
+import dev.portolan.members.health.MemberHealth;
+import dev.portolan.members.health.ProbedMember;
+import dev.portolan.members.informer.MemberSnapshot;
+import dev.portolan.members.informer.MemberWatches;
+import dev.portolan.members.informer.MemberWatches.SyncRequirement;
+import dev.portolan.members.informer.ResourceWatch;
+import dev.portolan.model.autoscale.MemberWorkloads;
+import dev.portolan.model.cluster.Gateway;
+import dev.portolan.model.control.SkippedObjectReporter;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.workload.ServiceRef;
+import dev.portolan.propagation.ExportSettings;
+import dev.portolan.propagation.apply.DesiredState;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+
+/**
+ * Watches the objects of one member cluster and publishes the derived state to the {@link
+ * MemberStatusCache}. The {@link MemberProber} connects and disconnects it; another thread calls
+ * {@link #observe} after each change.
+ */
+public final class MemberObserver implements ProbedMember, AutoCloseable {
+    private static final Set<ResourceType> UNFILTERED_TYPES =
+            Set.of(
+                    ResourceType.NODES,
+                    ResourceType.PODS,
+                    ResourceType.NAMESPACES,
+                    ResourceType.SERVICES,
+                    ResourceType.ENDPOINT_SLICES,
+                    ResourceType.DEPLOYMENTS,
+                    ResourceType.STATEFUL_SETS,
+                    ResourceType.DAEMON_SETS,
+                    ResourceType.REPLICA_SETS,
+                    ResourceType.JOBS,
+                    ResourceType.STORAGE_CLASSES,
+                    ResourceType.SERVICE_EXPORTS);
+    private static final Set<ResourceType> LABEL_FILTERED_TYPES =
+            Set.of(
+                    ResourceType.CONFIG_MAPS,
+                    ResourceType.SECRETS,
+                    ResourceType.SERVICE_ACCOUNTS,
+                    ResourceType.CLUSTER_PROFILES,
+                    ResourceType.SERVICE_IMPORTS);
+
+    private final MemberConnection connection;
+    private final MemberStatusCache statusCache;
+    private final FederationUid federation;
+    private final BiConsumer<String, String> warnings;
+    private final MemberWatches watches;
+
+    /** Keeps stale pod readiness from counting for a while after an outage. */
+    private final ReadinessProbation probation;
+
+    private final InstantSource clock;
+    private final Runnable onChange;
+
+    private volatile boolean closed;
+    private volatile boolean connected;
+    private volatile boolean current;
+    private volatile String version = "";
+    private ApiCatalog discovered = ApiCatalog.EMPTY;
+
+    /** Absent if the next observation must start from nothing. Guarded by this. */
+    private @Nullable MemberViewBuilder builder;
+
+    private volatile Map<ResourceKey, List<Document>> podsByWorkload = Map.of();
+
+    /**
+     * @param warnings receives a reason and a message, for an invalid inventory or a truncated
+     *     namespace
+     * @param onChange called when {@link #observe} should run again; must not block
+     */
+    public MemberObserver(
+            MemberConnection connection,
+            MemberStatusCache statusCache,
+            FederationUid federation,
+            MembersOptions options,
+            InstantSource clock,
+            BiConsumer<String, String> warnings,
+            Runnable onChange) {
+        this.onChange = onChange;
+        this.connection = connection;
+        this.statusCache = statusCache;
+        this.federation = federation;
+        this.warnings = warnings;
+        this.clock = clock;
+        this.probation = new ReadinessProbation(options.probationPeriod());
+        this.watches = new MemberWatches(connection, statusCache.cacheUsage());
+    }
+
+    @Override
+    public void discover() {
+        dropOverflowedWatches();
+        checkTruncatedNamespaces();
+        String serverVersion =
+                connection.api().get("version").body().optionalText("gitVersion").orElse(version);
+        ApiCatalog catalog = connection.discover();
+        if (!serverVersion.equals(version) || !catalog.equals(discovered)) {
+            version = serverVersion;
+            discovered = catalog;
+            watches.dropUnserved();
+            onChange.run();
+        }
+    }
+
+    @Override
+    public synchronized void connect() {
+        if (closed) {
+            return;
+        }
+        UNFILTERED_TYPES.forEach(type -> watch(type, Map.of(), SyncRequirement.REQUIRED));
+        watch(InventoryCollector.STORAGE_CAPACITIES, Map.of(), SyncRequirement.OPTIONAL);
+        // Without this list, an apply would reset the replicas of every autoscaled workload.
+        watch(ResourceType.AUTOSCALERS, Map.of(), SyncRequirement.UNLESS_DENIED);
+        watch(ResourceType.CRON_JOBS, Map.of(), SyncRequirement.OPTIONAL);
+        // The claims that a StatefulSet creates lack the federation label, so watch all claims.
+        watch(ResourceType.VOLUME_CLAIMS, Map.of(), SyncRequirement.OPTIONAL);
+        // A property that another tool has set must be seen, so that it is left alone.
+        watch(ResourceType.CLUSTER_PROPERTIES, Map.of(), SyncRequirement.OPTIONAL);
+        LABEL_FILTERED_TYPES.forEach(
+                type -> watch(type, federationSelector(), SyncRequirement.OPTIONAL));
+        watch(
+                ResourceType.EVENTS,
+                ResourceWatch.Scope.withField("reason", PodRefusals.FAILED_CREATE),
+                SyncRequirement.OPTIONAL);
+        boolean isNew = !connected;
+        connected = true;
+        if (isNew || probation.isDueToEnd(clock.instant())) {
+            onChange.run();
+        }
+    }
+
+    @Override
+    public synchronized void disconnect() {
+        probation.recordOutage(
+                current ? Optional.of(watches.all(ResourceType.PODS)) : Optional.empty());
+        connected = false;
+        current = false;
+        builder = null;
+        watches.close();
+    }
+
+    @Override
+    public boolean isCurrent() {
+        return current;
+    }
+
+    @Override
+    public void onHealth(MemberHealth health) {
+        statusCache.update(connection.member(), view -> view.withHealth(health));
+    }
+
+    @Override
+    public void onAgentReport(AgentReport report) {
+        statusCache.update(connection.member(), view -> view.withAgentReport(report));
+    }
+
+    @Override
+    public Optional<ProbeFailure> failure() {
+        List<Document> nodes = watches.all(ResourceType.NODES);
+        if (current && !nodes.isEmpty() && nodes.stream().noneMatch(InventoryCollector::isReady)) {
+            return Optional.of(
+                    new ProbeFailure(
+                            ProbeFailure.Reason.NoReadyNodes,
+                            "the API server answers, but no node is Ready"));
+        }
+        return watches.listFailure();
+    }
+
+    private void watch(ResourceType type, Map<String, String> labels, SyncRequirement requirement) {
+        watch(type, ResourceWatch.Scope.labelled(labels), requirement);
+    }
+
+    private void watch(ResourceType type, ResourceWatch.Scope scope, SyncRequirement requirement) {
+        watches.watch(
+                type,
+                scope.withReducer(object -> CachedFields.reduce(type, object, federation)),
+                requirement,
+                onChange);
+    }
+
+    /**
+     * Stops all watches if one has exceeded the memory budget, because an observation would miss
+     * its objects.
+     */
+    private synchronized void dropOverflowedWatches() {
+        if (watches.hasOverflowed()) {
+            disconnect();
+        }
+    }
+
+    /**
+     * Warns about namespaces whose objects were dropped from the caches for lack of memory, and
+     * relists once they may fit.
+     */
+    private synchronized void checkTruncatedNamespaces() {
+        if (connected && watches.budget().shouldRelist()) {
+            watches.close(); // only a relist recovers the dropped objects
+            connect();
+        }
+        for (Namespace namespace : watches.budget().truncatedNamespaces()) {
+            warnings.accept(
+                    SkippedObjectReporter.REASON,
+                    "namespace "
+                            + namespace
+                            + " exceeds its share of the control node's memory, so some of its"
+                            + " objects are not observed; delete objects, or raise the Java heap"
+                            + " size");
+        }
+    }
+
+    private Map<String, String> federationSelector() {
+        return Map.of(ManagedMetadata.FEDERATION, federation.value());
+    }
+
+    /** Returns true if a type is watched even while no object of that type is propagated. */
+    public static boolean alwaysWatches(ResourceType type) {
+        return UNFILTERED_TYPES.contains(type)
+                || LABEL_FILTERED_TYPES.contains(type)
+                || type.equals(ResourceType.VOLUME_CLAIMS)
+                || type.equals(ResourceType.CLUSTER_PROPERTIES)
+                || type.equals(ResourceType.AUTOSCALERS)
+                || type.equals(ResourceType.CRON_JOBS);
+    }
+
+    /**
+     * The control cluster's state that an observation depends on.
+     *
+     * @param appliedTypes additional types of which the member may hold propagated objects
+     */
+    public record Context(
+            DesiredState desiredState,
+            Map<ServiceRef, ExportSettings> exports,
+            Optional<Gateway> gateway,
+            Set<ResourceType> appliedTypes) {}
+
+    /**
+     * Updates the member's view from the informer caches.
+     *
+     * @return false, without an update, if the caches have not synced yet
+     */
+    public synchronized boolean observe(Context context) {
+        if (!connected) {
+            return false;
+        }
+        context.appliedTypes()
+                .forEach(type -> watch(type, federationSelector(), SyncRequirement.OPTIONAL));
+        context.desiredState()
+                .types()
+                .forEach(type -> watch(type, federationSelector(), SyncRequirement.OPTIONAL));
+        MemberSnapshot snapshot = watches.snapshot();
+        if (!snapshot.synced()) {
+            return false;
+        }
+        Instant now = clock.instant();
+        MemberViewBuilder views =
+                builder == null || probation.isDueToEnd(now)
+                        ? new MemberViewBuilder(
+                                connection.member(), federation, probation::readyLimit)
+                        : builder;
+        builder = null; // A builder that throws is not used again.
+        probation.recordObservation(snapshot.all(ResourceType.PODS), now);
+        MemberView.Observation observation =
+                views.next(
+                        new MemberViewBuilder.Input(
+                                snapshot,
+                                context.desiredState(),
+                                context.exports(),
+                                context.gateway(),
+                                version,
+                                connection.catalog().kinds()));
+        builder = views;
+        podsByWorkload = views.podsByWorkload();
+        String previousReason = statusCache.view(connection.member()).quarantineReason();
+        statusCache.update(connection.member(), view -> view.withObservation(observation));
+        current = true;
+        String quarantineReason = statusCache.view(connection.member()).quarantineReason();
+        if (!quarantineReason.isEmpty() && !quarantineReason.equals(previousReason)) {
+            warnings.accept(
+                    "ReportQuarantined",
+                    "the member's inventory is invalid and was ignored: " + quarantineReason);
+        }
+        return true;
+    }
+
+    /** Returns true if an object is in the informer caches, whether or not it has been observed. */
+    public boolean has(ResourceKey key) {
+        return watches.contains(key);
+    }
+
+    /** Returns the member's workloads; empty unless it is Ready and its caches are in sync. */
+    public Optional<MemberWorkloads> workloads() {
+        MemberView view = statusCache.view(connection.member());
+        return current
+                        && view.isReady()
+                        && watches.snapshot().objects().containsKey(ResourceType.PODS)
+                ? Optional.of(new CachedWorkloads(view, podsByWorkload))
+                : Optional.empty();
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        disconnect();
+    }
+}

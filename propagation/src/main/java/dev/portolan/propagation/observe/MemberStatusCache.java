@@ -1,0 +1,161 @@
+package dev.portolan.propagation.observe;
+
+import com.google.common.collect.Sets;
+
+import dev.portolan.controller.Listeners;
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.connect.MemberConnectionRegistry;
+import dev.portolan.members.connect.ProbeLiveness;
+import dev.portolan.members.health.MemberHealth;
+import dev.portolan.members.informer.FleetCacheUsage;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.propagation.apply.MemberReplicaCounts;
+
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/**
+ * The leader's in-memory cache of the latest {@link MemberView} of every member cluster. An update
+ * costs what it changes. Thread-safe; views are immutable.
+ */
+public final class MemberStatusCache {
+    private final Listeners<ViewChange> listeners = new Listeners<>();
+    private final FleetCacheUsage cacheUsage = new FleetCacheUsage();
+
+    // Written under the lock of this.
+    private volatile PersistentMap<ClusterName, MemberView> views = PersistentMap.empty();
+    private volatile PersistentMap<ResourceKey, Map<ClusterName, MemberReplicaCounts>> counts =
+            PersistentMap.empty();
+
+    /** Sends every change to a listener, in order, after one for each current view. */
+    public synchronized ResourceStore.Subscription subscribe(Consumer<ViewChange> listener) {
+        views.forEach((member, view) ->
+                listener.accept(
+                        new ViewChange(
+                                MemberView.unknown(member),
+                                view,
+                                false,
+                                changedObjects(MemberView.unknown(member), view),
+                                Set.of())));
+        return listeners.add(listener);
+    }
+
+    public FleetCacheUsage cacheUsage() {
+        return cacheUsage;
+    }
+
+    /** Changes a member's view, and adds the member if it is new. */
+    synchronized void update(ClusterName member, UnaryOperator<MemberView> change) {
+        put(change.apply(view(member)));
+    }
+
+    /** Changes a member's view, unless the member has left. */
+    public synchronized void updateIfPresent(ClusterName member, UnaryOperator<MemberView> change) {
+        views.find(member).map(change).ifPresent(this::put);
+    }
+
+    public synchronized void put(MemberView view) {
+        if (!view.equals(views.get(view.member()))) {
+            replace(view, false);
+        }
+    }
+
+    /** Marks a member as not Ready because no connection to it can be opened. */
+    public void setUnusable(
+            ClusterName member, MemberConnectionRegistry.Reason reason, String message) {
+        update(
+                member,
+                view ->
+                        view.withHealth(
+                                MemberHealth.of(
+                                        false, reason.name(), message, ProbeLiveness.NOT_PROBED)));
+    }
+
+    /** Removes a member that has left the federation. */
+    public synchronized void remove(ClusterName member) {
+        if (views.containsKey(member)) {
+            replace(MemberView.unknown(member), true);
+        }
+    }
+
+    public MemberView view(ClusterName member) {
+        return views.find(member).orElseGet(() -> MemberView.unknown(member));
+    }
+
+    /** Returns the views in the order of the members' names. The result is immutable. */
+    public Map<ClusterName, MemberView> all() {
+        return views;
+    }
+
+    /**
+     * Returns each workload's replica counts in the Ready members. The result is immutable, and at
+     * least as recent as any view read earlier.
+     */
+    public Map<ResourceKey, Map<ClusterName, MemberReplicaCounts>> replicaCounts() {
+        return counts;
+    }
+
+    private void replace(MemberView after, boolean isRemoval) {
+        ClusterName member = after.member();
+        MemberView before = view(member);
+        Set<ResourceKey> objects = changedObjects(before, after);
+        Set<ResourceKey> recounted = new HashSet<>();
+        PersistentMap<ResourceKey, Map<ClusterName, MemberReplicaCounts>> newCounts = counts;
+        for (ResourceKey key :
+                before.isReady() == after.isReady()
+                        ? objects
+                        : Sets.union(objects, after.workloads().keySet())) {
+            Optional<MemberReplicaCounts> own = replicaCountsIn(after, key);
+            var all = PersistentMap.copyOf(newCounts.getOrDefault(key, Map.of()));
+            if (!own.equals(all.find(member))) {
+                newCounts =
+                        newCounts.updated(
+                                key,
+                                Optional.<Map<ClusterName, MemberReplicaCounts>>of(
+                                                all.updated(member, own))
+                                        .filter(rest -> !rest.isEmpty()));
+                recounted.add(key);
+            }
+        }
+        counts = newCounts;
+        views = isRemoval ? views.without(member) : views.with(member, after);
+        listeners.publish(new ViewChange(before, after, isRemoval, objects, recounted));
+    }
+
+    private static Set<ResourceKey> changedObjects(MemberView before, MemberView after) {
+        Set<ResourceKey> changed =
+                new HashSet<>(PersistentMap.changedKeys(before.workloads(), after.workloads()));
+        changed.addAll(PersistentMap.changedKeys(before.managedObjects(), after.managedObjects()));
+        changed.addAll(
+                PersistentMap.changedKeys(
+                        before.facts().autoscalers(), after.facts().autoscalers()));
+        return changed;
+    }
+
+    private static Optional<MemberReplicaCounts> replicaCountsIn(MemberView view, ResourceKey key) {
+        return Optional.ofNullable(view.workloads().get(key))
+                .filter(report -> view.isReady() && report.runsPods())
+                .map(WorkloadReport::replicaCounts)
+                .map(found ->
+                        view.facts().autoscalers().containsKey(key)
+                                ? found.adjustedForAutoscaler(appliedShare(view, key))
+                                : found);
+    }
+
+    /**
+     * Returns the replica count that Portolan last assigned to the member's workload, whatever an
+     * autoscaler has set since; 0 if unknown.
+     */
+    private static int appliedShare(MemberView view, ResourceKey key) {
+        return Optional.ofNullable(view.managedObjects().get(key))
+                .flatMap(ManagedMetadata::share)
+                .orElse(0);
+    }
+}

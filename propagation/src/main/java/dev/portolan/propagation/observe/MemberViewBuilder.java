@@ -1,0 +1,327 @@
+package dev.portolan.propagation.observe;
+
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+
+import dev.portolan.members.FederationUid;
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.informer.MemberSnapshot;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.Gateway;
+import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.collection.PersistentSet;
+import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.service.MemberService;
+import dev.portolan.model.workload.ServiceRef;
+import dev.portolan.propagation.ExportSettings;
+import dev.portolan.propagation.apply.ClaimRetention;
+import dev.portolan.propagation.apply.DesiredObject;
+import dev.portolan.propagation.apply.DesiredState;
+import dev.portolan.propagation.apply.MemberFacts;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+
+/**
+ * Derives the observed part of a {@link MemberView} from successive versions of a member cluster's
+ * objects. It derives again only what the changed objects affect. No I/O; not thread-safe.
+ */
+final class MemberViewBuilder {
+    /**
+     * @param exports the federation-wide service exports
+     * @param version the Kubernetes version from {@code /version}
+     */
+    record Input(
+            MemberSnapshot snapshot,
+            DesiredState desiredState,
+            Map<ServiceRef, ExportSettings> exports,
+            Optional<Gateway> gateway,
+            String version,
+            Set<String> apis) {}
+
+    private final ClusterName member;
+    private final FederationUid federation;
+    private final ToIntFunction<List<Document>> readyLimit;
+    private final PodIndex pods = new PodIndex();
+    private final InventoryCollector inventory = new InventoryCollector();
+
+    /** The top-level owners whose pods use capacity outside any Placement. */
+    private final Set<ResourceKey> foreignOwners = new HashSet<>();
+
+    private final SetMultimap<String, ResourceKey> eventsByUid = HashMultimap.create();
+    private final Map<String, ResourceKey> managedByUid = new HashMap<>();
+    private final SetMultimap<ServiceRef, ResourceKey> objectsByService = HashMultimap.create();
+
+    private Input input =
+            new Input(
+                    MemberSnapshot.EMPTY,
+                    DesiredState.EMPTY,
+                    Map.of(),
+                    Optional.empty(),
+                    "",
+                    Set.of());
+    private PersistentSet<Namespace> namespaces = PersistentSet.empty();
+    private PersistentMap<ResourceKey, WorkloadReport> workloads = PersistentMap.empty();
+    private PersistentMap<ResourceKey, Document> managedObjects = PersistentMap.empty();
+    private PersistentMap<ResourceKey, Document> localObjects = PersistentMap.empty();
+    private PersistentMap<ServiceRef, MemberService> services = PersistentMap.empty();
+    private MemberFacts facts = MemberFacts.NONE;
+
+    /**
+     * @param readyLimit gives the maximum number of a workload's pods that a move may count as
+     *     ready. If its answers change, a new builder is needed.
+     */
+    MemberViewBuilder(
+            ClusterName member,
+            FederationUid federation,
+            ToIntFunction<List<Document>> readyLimit) {
+        this.member = member;
+        this.federation = federation;
+        this.readyLimit = readyLimit;
+    }
+
+    /**
+     * Returns the observation of a later version. After an exception, the builder must not be used
+     * again.
+     */
+    MemberView.Observation next(Input next) {
+        Input before = input;
+        input = next;
+        Set<ResourceKey> changed = next.snapshot().changedSince(before.snapshot());
+        Set<ResourceKey> outdated = new HashSet<>(changed);
+        Set<ServiceRef> outdatedServices =
+                new HashSet<>(PersistentMap.changedKeys(before.exports(), next.exports()));
+        changed.forEach(key -> index(key, before.snapshot().find(key), outdated, outdatedServices));
+
+        PodIndex.Affected affected = pods.update(next.snapshot(), changed);
+        affected.nodes().forEach(inventory::onPodsChanged);
+        outdated.addAll(affected.rootOwners());
+        outdated.addAll(
+                PersistentMap.changedKeys(
+                        before.desiredState().byKey(), next.desiredState().byKey()));
+        outdated.forEach(this::updateWorkload);
+
+        if (!before.gateway().equals(next.gateway())) {
+            outdatedServices.addAll(objectsByService.keySet());
+        }
+        outdatedServices.forEach(this::updateService);
+        facts =
+                MemberFactsReader.next(
+                        facts, before.snapshot(), next.snapshot(), changed, federation);
+        return new MemberView.Observation(
+                inventory.collect(
+                        next.snapshot(),
+                        pods,
+                        next.version(),
+                        next.apis(),
+                        owner -> !foreignOwners.contains(owner)),
+                namespaces,
+                workloads,
+                managedObjects,
+                localObjects,
+                services,
+                facts);
+    }
+
+    /**
+     * Returns the pods of the last observation, by their top-level owner. The result is immutable.
+     */
+    Map<ResourceKey, List<Document>> podsByWorkload() {
+        return pods.byWorkload();
+    }
+
+    private void index(
+            ResourceKey key,
+            Optional<Document> before,
+            Set<ResourceKey> outdated,
+            Set<ServiceRef> outdatedServices) {
+        Optional<Document> after = input.snapshot().find(key);
+        inventory.onChanged(key, before, after);
+        managedObjects.find(key).ifPresent(copy -> managedByUid.remove(copy.uid()));
+        managedObjects = managedObjects.updated(key, input.snapshot().findManaged(key, federation));
+        managedObjects.find(key).ifPresent(copy -> managedByUid.put(copy.uid(), key));
+        reindex(
+                        objectsByService,
+                        key,
+                        before,
+                        after,
+                        object -> ServiceReports.readersOf(key, object))
+                .forEach(outdatedServices::add);
+        ResourceType type = key.type();
+        if (type.equals(ResourceType.EVENTS)) {
+            reindex(
+                            eventsByUid,
+                            key,
+                            before,
+                            after,
+                            event -> Stream.of(event.text("involvedObject", "uid")))
+                    .stream()
+                    .flatMap(uid -> Stream.ofNullable(managedByUid.get(uid)))
+                    .forEach(outdated::add);
+        } else if (type.equals(ResourceType.NAMESPACES)) {
+            namespaces =
+                    namespaces.updated(
+                            Namespace.of(key.name()),
+                            after.filter(namespace ->
+                                            !namespace.has("metadata", "deletionTimestamp"))
+                                    .isPresent());
+        } else if (type.equals(ResourceType.SERVICE_EXPORTS)
+                || type.equals(ResourceType.CLUSTER_PROPERTIES)) {
+            localObjects = localObjects.updated(key, after);
+        }
+    }
+
+    /** Moves a key to the entries of its new version, and returns the old and the new entries. */
+    private static <E> List<E> reindex(
+            SetMultimap<E, ResourceKey> index,
+            ResourceKey key,
+            Optional<Document> before,
+            Optional<Document> after,
+            Function<Document, Stream<E>> entries) {
+        List<E> oldEntries = before.stream().flatMap(entries).toList();
+        List<E> newEntries = after.stream().flatMap(entries).toList();
+        oldEntries.forEach(entry -> index.remove(entry, key));
+        newEntries.forEach(entry -> index.put(entry, key));
+        return Stream.concat(oldEntries.stream(), newEntries.stream()).toList();
+    }
+
+    private void updateWorkload(ResourceKey key) {
+        List<Document> owned = pods.byWorkload().getOrDefault(key, List.of());
+        boolean isPlaced = !owned.isEmpty() && isPlaced(key);
+        boolean isForeign = !owned.isEmpty() && !isPlaced && !isAdoptable(key);
+        if (isForeign ? foreignOwners.add(key) : foreignOwners.remove(key)) {
+            owned.forEach(pod -> inventory.onPodsChanged(pod.text("spec", "nodeName")));
+        }
+        List<Document> running =
+                owned.stream().filter(pod -> !pod.text("spec", "nodeName").isEmpty()).toList();
+        // A StatefulSet that was scaled to zero only to keep its claims counts as deleted. Only its
+        // remaining pods delay its start in another member.
+        Optional<Document> copy = managedObjects.find(key);
+        Optional<WorkloadReport> report =
+                copy.filter(live -> !ClaimRetention.isStopped(live))
+                        .map(live ->
+                                WorkloadReport.of(
+                                        key,
+                                        live,
+                                        requestsOf(running),
+                                        running.size(),
+                                        unschedulable(owned)))
+                        .or(() ->
+                                isPlaced && !running.isEmpty()
+                                        ? Optional.of(
+                                                WorkloadReport.ofOrphanedPods(
+                                                        requestsOf(running), running.size()))
+                                        : Optional.empty());
+        workloads =
+                workloads.updated(
+                        key,
+                        report.map(found ->
+                                copy.map(live -> withPodFindings(found, key, live, owned))
+                                        .orElse(found)));
+    }
+
+    /**
+     * Returns true if a Placement covers the workload, and its object in the member is either
+     * managed by this federation or already deleted.
+     */
+    private boolean isPlaced(ResourceKey rootOwner) {
+        return input.desiredState().byKey().containsKey(rootOwner)
+                && (managedObjects.containsKey(rootOwner)
+                        || input.snapshot()
+                                .find(rootOwner)
+                                .map(MemberViewBuilder::isTerminatingCopy)
+                                .orElse(true));
+    }
+
+    private static boolean isTerminatingCopy(Document object) {
+        return object.has("metadata", "deletionTimestamp")
+                && !ManagedMetadata.contentDigest(object).isEmpty();
+    }
+
+    /**
+     * Returns true for a workload that this federation could take over. Its pods do not count as
+     * foreign load, because the Placement that adopts them must be able to reserve their capacity.
+     */
+    private boolean isAdoptable(ResourceKey rootOwner) {
+        return input.snapshot()
+                .find(rootOwner)
+                .filter(workload -> ManagedMetadata.isAdoptable(workload, federation))
+                .isPresent();
+    }
+
+    private static ResourceVector requestsOf(List<Document> pods) {
+        try {
+            return pods.stream()
+                    .map(PodIndex::requests)
+                    .reduce(ResourceVector.ZERO, ResourceVector::plus);
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            return ResourceVector.ZERO; // The same error quarantines the inventory.
+        }
+    }
+
+    private static Optional<WorkloadReport.UnschedulablePods> unschedulable(List<Document> pods) {
+        try {
+            return pods.stream()
+                    .flatMap(pod -> PodIndex.unschedulableCondition(pod).stream())
+                    .map(condition ->
+                            new WorkloadReport.UnschedulablePods(
+                                    1, condition.lastTransitionTime(), condition.message()))
+                    .reduce(WorkloadReport.UnschedulablePods::merge);
+        } catch (DocumentException e) {
+            return Optional.empty(); // No API server stores such a condition.
+        }
+    }
+
+    private WorkloadReport withPodFindings(
+            WorkloadReport report, ResourceKey key, Document live, List<Document> owned) {
+        Optional<DesiredObject> desired = input.desiredState().byKey().find(key);
+        var refusals =
+                new PodRefusals(
+                        eventsByUid.get(live.uid()).stream()
+                                .sorted()
+                                .flatMap(event -> input.snapshot().find(event).stream())
+                                .toList());
+        boolean isStaged = desired.filter(DesiredObject::isStagedWorkload).isPresent();
+        return desired.flatMap(DesiredObject::interpreter)
+                .map(interpreter -> report.interpreted(interpreter, live, owned))
+                .orElse(report)
+                .withPodFindings(
+                        refusals.find(key.type(), live, owned),
+                        readyLimit.applyAsInt(owned),
+                        isStaged
+                                ? ContainerTrouble.of(live, owned, input.snapshot())
+                                : ContainerTrouble.NONE);
+    }
+
+    private void updateService(ServiceRef service) {
+        Map<ResourceType, Map<ResourceKey, Document>> related = new HashMap<>();
+        objectsByService
+                .get(service)
+                .forEach(key ->
+                        related.computeIfAbsent(key.type(), _ -> new HashMap<>())
+                                .put(key, input.snapshot().find(key).orElseThrow()));
+        services =
+                services.updated(
+                        service,
+                        Optional.ofNullable(
+                                ServiceReports.of(
+                                                member,
+                                                new MemberSnapshot(related, true),
+                                                input.exports(),
+                                                input.gateway(),
+                                                federation)
+                                        .get(service)));
+    }
+}

@@ -1,0 +1,124 @@
+package dev.portolan.propagation.observe;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceType;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Finds the workloads whose pods a member refuses to create. Pure.
+ *
+ * <p>Deployments and ReplicaSets have the condition {@code ReplicaFailure}. The other controllers
+ * only record a {@code FailedCreate} event, which outlives the refusal by an hour. An event
+ * therefore counts only while the controller lacks a pod and has created none since.
+ */
+final class PodRefusals {
+    static final String FAILED_CREATE = "FailedCreate";
+
+    /** The newest event of each object, by its UID. */
+    private final Map<String, Document> events = new HashMap<>();
+
+    /**
+     * @param failedCreates the member's events with the reason {@link #FAILED_CREATE}
+     */
+    PodRefusals(Collection<Document> failedCreates) {
+        for (Document event : failedCreates) {
+            events.merge(
+                    event.text("involvedObject", "uid"),
+                    event,
+                    (a, b) -> lastTimestamp(a).compareTo(lastTimestamp(b)) >= 0 ? a : b);
+        }
+    }
+
+    /**
+     * Returns the refusal that currently blocks a workload, if any. A refusal is movable if another
+     * member could run the missing pods. This excludes the surge pods of a rollout, DaemonSets, and
+     * Jobs that have started.
+     *
+     * @param pods the workload's pods that have not terminated
+     */
+    Optional<WorkloadReport.Refused> find(
+            ResourceType type, Document workload, List<Document> pods) {
+        boolean lacksReplicas = pods.size() < workload.at("spec", "replicas").asInt(1);
+        if (type.equals(ResourceType.DEPLOYMENTS) || type.equals(ResourceType.REPLICA_SETS)) {
+            return trueConditions(workload)
+                    .filter(condition -> condition.path("reason").asText().equals(FAILED_CREATE))
+                    .findFirst()
+                    .map(condition ->
+                            new WorkloadReport.Refused(
+                                    pods.size(),
+                                    lacksReplicas,
+                                    condition.path("message").asText()));
+        }
+        if (type.equals(ResourceType.STATEFUL_SETS)
+                && lacksReplicas
+                && !waitsForPredecessor(workload, pods)) {
+            return fromEvent(workload, pods, true);
+        }
+        if (type.equals(ResourceType.JOBS) && pods.size() < desiredJobPods(workload)) {
+            boolean started =
+                    !pods.isEmpty()
+                            || statusCount(workload, "succeeded") + statusCount(workload, "failed")
+                                    > 0;
+            return fromEvent(workload, pods, !started);
+        }
+        if (type.equals(ResourceType.DAEMON_SETS)
+                && pods.size() < statusCount(workload, "desiredNumberScheduled")) {
+            return fromEvent(workload, pods, false);
+        }
+        return Optional.empty();
+    }
+
+    private Optional<WorkloadReport.Refused> fromEvent(
+            Document workload, List<Document> pods, boolean movable) {
+        return Optional.ofNullable(events.get(workload.uid()))
+                .filter(event ->
+                        pods.stream()
+                                .allMatch(pod ->
+                                        pod.text("metadata", "creationTimestamp")
+                                                        .compareTo(lastTimestamp(event))
+                                                <= 0))
+                .map(event ->
+                        new WorkloadReport.Refused(pods.size(), movable, event.text("message")));
+    }
+
+    private static boolean waitsForPredecessor(Document statefulSet, List<Document> pods) {
+        return !statefulSet.text("spec", "podManagementPolicy").equals("Parallel")
+                && !pods.stream().allMatch(InventoryCollector::isReady);
+    }
+
+    /**
+     * Returns the number of pods that a Job should run. Any true condition means that it is
+     * suspended, terminating or finished, and needs none.
+     */
+    private static int desiredJobPods(Document job) {
+        if (trueConditions(job).findAny().isPresent()) {
+            return 0;
+        }
+        int parallelism = job.at("spec", "parallelism").asInt(1);
+        return Math.min(
+                parallelism,
+                job.at("spec", "completions").asInt(parallelism) - statusCount(job, "succeeded"));
+    }
+
+    private static Stream<JsonNode> trueConditions(Document workload) {
+        return workload.items("status", "conditions").stream()
+                .filter(condition -> condition.path("status").asText().equals("True"));
+    }
+
+    private static int statusCount(Document workload, String field) {
+        return workload.at("status", field).asInt();
+    }
+
+    /** Kubernetes writes times in UTC and whole seconds, so they sort as text. */
+    private static String lastTimestamp(Document event) {
+        return event.text("lastTimestamp");
+    }
+}

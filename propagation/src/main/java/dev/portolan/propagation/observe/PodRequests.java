@@ -1,0 +1,55 @@
+package dev.portolan.propagation.observe;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import dev.portolan.model.quantity.Bytes;
+import dev.portolan.model.quantity.Millicores;
+import dev.portolan.model.quantity.ResourceVector;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/** Reads the resource lists of cached pods and nodes. Pure. */
+final class PodRequests {
+    private static final ResourceVector ONE_POD = ResourceVector.ofPod(Millicores.ZERO, Bytes.ZERO);
+
+    private PodRequests() {}
+
+    /**
+     * Returns a pod's requests, which {@link CachedFields} has summed into one container, plus one
+     * unit of the resource {@code pods}.
+     *
+     * @throws IllegalArgumentException if a request is not a quantity
+     */
+    static ResourceVector of(JsonNode podSpec) {
+        return parseResourceList(
+                        podSpec.path("containers").path(0).path("resources").path("requests"))
+                .plus(ONE_POD);
+    }
+
+    /**
+     * Parses a Kubernetes resource list.
+     *
+     * @throws IllegalArgumentException if an amount is negative or not a quantity
+     */
+    static ResourceVector parseResourceList(JsonNode amounts) {
+        Map<String, String> quantities = new HashMap<>();
+        amounts.properties()
+                .forEach(entry -> quantities.put(entry.getKey(), entry.getValue().asText()));
+        return requireNonNegative(ResourceVector.parse(quantities));
+    }
+
+    private static ResourceVector requireNonNegative(ResourceVector amounts) {
+        boolean negative =
+                amounts.cpu().value() < 0
+                        || amounts.memory().value() < 0
+                        || amounts.ephemeralStorage().value() < 0
+                        || amounts.pods() < 0
+                        || amounts.extended().values().stream().anyMatch(amount -> amount < 0);
+        if (negative) {
+            throw new IllegalArgumentException(
+                    "resource quantities must not be negative: " + amounts.toResourceList());
+        }
+        return amounts;
+    }
+}

@@ -1,0 +1,261 @@
+package dev.portolan.propagation.observe;
+
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.workload.WorkloadInterpreter;
+import dev.portolan.propagation.apply.DesiredObject;
+import dev.portolan.propagation.apply.MemberReplicaCounts;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The observed state of a propagated object in one member cluster. Pod counts come from the kind's
+ * own fields, and are 0 for kinds without pods.
+ *
+ * @param appliedRevision the template revision from which the object was rendered
+ * @param contentDigest the digest of the applied manifest
+ * @param generationObserved whether the member's controller has observed the latest generation
+ * @param desired the desired number of pods, such as {@code spec.replicas}
+ * @param podRequests the total resource requests of its scheduled pods
+ * @param running the number of its pods that are bound to nodes
+ * @param unschedulable the unschedulable pods, if any
+ * @param refused present while the member refuses to create pods
+ * @param confirmedReady the ready pods that a move may rely on; see {@link ReadinessProbation}
+ * @param runsPods whether the object is a workload
+ * @param interpreterError the reason why the ready replicas of a custom workload are unknown, or
+ *     empty
+ * @param containers the trouble in the pods of a staged workload; none for any other
+ */
+public record WorkloadReport(
+        Optional<Revision> appliedRevision,
+        String contentDigest,
+        boolean generationObserved,
+        int desired,
+        int replicas,
+        int ready,
+        int updated,
+        int available,
+        ResourceVector podRequests,
+        int running,
+        Optional<UnschedulablePods> unschedulable,
+        Optional<Refused> refused,
+        int confirmedReady,
+        boolean runsPods,
+        String interpreterError,
+        ContainerTrouble containers) {
+    /**
+     * A refusal to create pods, for example by a quota.
+     *
+     * @param accepted the number of pods that exist
+     * @param movable whether another member could run the missing pods
+     * @param message the member's error message
+     */
+    public record Refused(int accepted, boolean movable, String message) {}
+
+    /**
+     * The pods of a workload that fit on no node.
+     *
+     * @param since the time when the first of them became unschedulable
+     * @param message the message of the member's scheduler for that pod
+     */
+    public record UnschedulablePods(int pods, Instant since, String message) {
+        UnschedulablePods merge(UnschedulablePods other) {
+            boolean isEarlier = !other.since.isBefore(since);
+            return new UnschedulablePods(
+                    pods + other.pods,
+                    isEarlier ? since : other.since,
+                    isEarlier ? message : other.message);
+        }
+    }
+
+    /** Returns a report for pods whose workload is already deleted or not yet in the cache. */
+    static WorkloadReport ofOrphanedPods(ResourceVector podRequests, int running) {
+        return new WorkloadReport(
+                Optional.empty(),
+                "",
+                false,
+                0,
+                running,
+                0,
+                0,
+                0,
+                podRequests,
+                running,
+                Optional.empty(),
+                Optional.empty(),
+                0,
+                true,
+                "",
+                ContainerTrouble.NONE);
+    }
+
+    static WorkloadReport of(
+            ResourceKey key,
+            Document live,
+            ResourceVector podRequests,
+            int running,
+            Optional<UnschedulablePods> unschedulable) {
+        long generation = live.at("metadata", "generation").asLong();
+        boolean generationObserved =
+                !REPORTS_GENERATION.contains(key.type())
+                        || live.at("status", "observedGeneration").asLong() >= generation;
+        Counts counts = counts(key.type(), live);
+        return new WorkloadReport(
+                ManagedMetadata.revision(live),
+                ManagedMetadata.contentDigest(live),
+                generationObserved,
+                counts.desired(),
+                counts.replicas(),
+                counts.ready(),
+                counts.updated(),
+                counts.available(),
+                podRequests,
+                running,
+                unschedulable,
+                Optional.empty(),
+                counts.ready(),
+                DesiredObject.isWorkload(key.type()),
+                "",
+                ContainerTrouble.NONE);
+    }
+
+    /**
+     * Returns the report with the counts of a custom workload. If an expression fails, no replica
+     * counts as ready, so that no move relies on the copy.
+     *
+     * @param pods the pods that the copy owns
+     */
+    WorkloadReport interpreted(
+            WorkloadInterpreter interpreter, Document live, List<Document> pods) {
+        int readyPods =
+                (int)
+                        pods.stream()
+                                .filter(pod ->
+                                        InventoryCollector.isReady(pod)
+                                                && !pod.has("metadata", "deletionTimestamp"))
+                                .count();
+        int wholeObject = readyPods > 0 && readyPods == pods.size() ? 1 : 0;
+        int readyReplicas = 0;
+        String error = "";
+        try {
+            readyReplicas =
+                    interpreter
+                            .readyReplicas(live)
+                            .orElse(interpreter.isScalable() ? readyPods : wholeObject);
+        } catch (DocumentException e) {
+            error = String.valueOf(e.getMessage());
+        }
+        int wanted = Math.max(0, interpreter.replicas(live).asInt(1));
+        return new WorkloadReport(
+                appliedRevision,
+                contentDigest,
+                generationObserved,
+                wanted,
+                wanted,
+                readyReplicas,
+                readyReplicas,
+                readyReplicas,
+                podRequests,
+                running,
+                unschedulable,
+                refused,
+                readyReplicas,
+                true,
+                error,
+                containers);
+    }
+
+    /**
+     * Returns a copy with the refusal and the trouble set, and {@code confirmedReady} capped at the
+     * limit.
+     */
+    WorkloadReport withPodFindings(
+            Optional<Refused> refusal, int readyLimit, ContainerTrouble trouble) {
+        return new WorkloadReport(
+                appliedRevision,
+                contentDigest,
+                generationObserved,
+                desired,
+                replicas,
+                ready,
+                updated,
+                available,
+                podRequests,
+                running,
+                unschedulable,
+                refusal,
+                Math.min(ready, readyLimit),
+                runsPods,
+                interpreterError,
+                trouble);
+    }
+
+    private record Counts(int desired, int replicas, int ready, int updated, int available) {
+        static final Counts NONE = new Counts(0, 0, 0, 0, 0);
+    }
+
+    private static final Set<ResourceType> REPORTS_GENERATION =
+            Set.of(
+                    ResourceType.DEPLOYMENTS,
+                    ResourceType.STATEFUL_SETS,
+                    ResourceType.REPLICA_SETS,
+                    ResourceType.DAEMON_SETS);
+
+    private static Counts counts(ResourceType type, Document live) {
+        if (type.equals(ResourceType.DEPLOYMENTS)
+                || type.equals(ResourceType.STATEFUL_SETS)
+                || type.equals(ResourceType.REPLICA_SETS)) {
+            return new Counts(
+                    live.at("spec", "replicas").asInt(1),
+                    statusCount(live, "replicas"),
+                    statusCount(live, "readyReplicas"),
+                    statusCount(live, "updatedReplicas"),
+                    statusCount(live, "availableReplicas"));
+        }
+        if (type.equals(ResourceType.DAEMON_SETS)) {
+            return new Counts(
+                    statusCount(live, "desiredNumberScheduled"),
+                    statusCount(live, "currentNumberScheduled"),
+                    statusCount(live, "numberReady"),
+                    statusCount(live, "updatedNumberScheduled"),
+                    statusCount(live, "numberAvailable"));
+        }
+        if (type.equals(ResourceType.JOBS)) {
+            int active = statusCount(live, "active");
+            int succeeded = statusCount(live, "succeeded");
+            int completions = live.at("spec", "completions").asInt(1);
+            // Active pods include Pending ones.
+            int ready = statusCount(live, "ready") + succeeded;
+            return new Counts(completions, active + succeeded, ready, active + succeeded, ready);
+        }
+        if (type.equals(ResourceType.PODS)) {
+            int ready =
+                    InventoryCollector.isReady(live)
+                                    || live.text("status", "phase").equals("Succeeded")
+                            ? 1
+                            : 0;
+            return new Counts(1, 1, ready, 1, ready);
+        }
+        return Counts.NONE;
+    }
+
+    private static int statusCount(Document live, String field) {
+        return Math.max(0, live.at("status", field).asInt());
+    }
+
+    /**
+     * Returns the counts that pace a move. Ready pods above the desired number are about to
+     * terminate and do not count.
+     */
+    MemberReplicaCounts replicaCounts() {
+        return new MemberReplicaCounts(desired, Math.min(desired, confirmedReady));
+    }
+}

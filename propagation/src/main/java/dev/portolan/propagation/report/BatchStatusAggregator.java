@@ -1,0 +1,173 @@
+package dev.portolan.propagation.report;
+
+import static dev.portolan.propagation.report.StatusFields.putCondition;
+import static dev.portolan.propagation.report.StatusFields.putCount;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.workload.JobOutcome;
+
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Aggregates the status of a Job or CronJob in the control cluster (the template) from its copies
+ * in member clusters. Each assigned member runs the whole Job, and its result is recorded as a
+ * condition. The Job finishes when all results are in, and fails if any is a failure. This outcome
+ * is final, even if the copies, members or policy are removed. Pure.
+ */
+final class BatchStatusAggregator {
+    private BatchStatusAggregator() {}
+
+    static void aggregateJob(StatusAggregationInput input, ObjectNode status) {
+        if (JobOutcome.of(input.template()).isPresent()) {
+            return;
+        }
+        Map<ClusterName, Document> copies = input.copies();
+        copies.values().removeIf(input.desired()::isNewerThan);
+        putProgress(status, copies.values());
+        putSuspended(input, status, copies.values());
+        Map<String, JobOutcome> results = results(input, copies);
+        if (isFinished(input, copies.keySet(), results.keySet())) {
+            putResult(status, results, input.now());
+        }
+        results.forEach((member, result) ->
+                putCondition(status, result.toMemberCondition(member, input.now())));
+    }
+
+    /** Returns the recorded results, and those of the copies that have finished since. */
+    static Map<String, JobOutcome> results(
+            StatusAggregationInput input, Map<ClusterName, Document> copies) {
+        Map<String, JobOutcome> results = new TreeMap<>(JobOutcome.byMember(input.template()));
+        Set<ClusterName> members = input.desired().shares().keySet();
+        // A failure on a member that the Job has left counts only if its replacement has not
+        // started.
+        boolean superseded =
+                members.stream()
+                        .noneMatch(member ->
+                                !results.containsKey(member.value())
+                                        && hasNotStarted(input, copies.keySet(), member));
+        copies.forEach((member, copy) ->
+                JobOutcome.of(copy)
+                        .filter(result ->
+                                !result.failed() || members.contains(member) || !superseded)
+                        .ifPresent(result -> results.putIfAbsent(member.value(), result)));
+        return results;
+    }
+
+    static void aggregateCronJob(StatusAggregationInput input, ObjectNode status) {
+        Collection<Document> copies = input.copies().values();
+        for (String field : List.of("lastScheduleTime", "lastSuccessfulTime")) {
+            StatusFields.timestamps(status, copies, field)
+                    .max(Comparator.naturalOrder())
+                    .ifPresent(time -> status.put(field, time));
+        }
+        status.remove("active");
+        copies.forEach(copy ->
+                copy.items("status", "active")
+                        .forEach(job -> status.withArrayProperty("active").add(job)));
+    }
+
+    private static void putProgress(ObjectNode status, Collection<Document> copies) {
+        for (String field : List.of("active", "ready", "terminating")) {
+            putCount(status, field, sum(copies, field));
+        }
+        for (String field : List.of("succeeded", "failed")) {
+            putCount(status, field, Math.max(status.path(field).asInt(), sum(copies, field)));
+        }
+        StatusFields.timestamps(status, copies, "startTime")
+                .min(Comparator.naturalOrder())
+                .ifPresent(time -> status.put("startTime", time));
+        // Every copy runs all indexes, so report those of the slowest copy.
+        copies.stream()
+                .min(Comparator.comparingInt(copy -> copy.at("status", "succeeded").asInt()))
+                .ifPresent(slowest -> {
+                    for (String field : List.of("completedIndexes", "failedIndexes")) {
+                        slowest.optionalText("status", field)
+                                .ifPresent(indexes -> status.put(field, indexes));
+                    }
+                });
+    }
+
+    private static void putSuspended(
+            StatusAggregationInput input, ObjectNode status, Collection<Document> copies) {
+        List<String> states =
+                copies.stream()
+                        .flatMap(copy -> StatusFields.findCondition(copy, "Suspended").stream())
+                        .map(condition -> condition.path("status").asText())
+                        .toList();
+        if (!states.isEmpty()) {
+            boolean allSuspended = Collections.frequency(states, "True") == copies.size();
+            putCondition(
+                    status,
+                    Condition.of(
+                            "Suspended",
+                            allSuspended,
+                            allSuspended ? "JobSuspended" : "JobResumed",
+                            allSuspended ? "Job suspended" : "Job resumed",
+                            input.now()));
+        }
+    }
+
+    /**
+     * Returns true if there is one result per assigned member. A result from a former member counts
+     * if its replacement has not started.
+     */
+    static boolean isFinished(
+            StatusAggregationInput input, Set<ClusterName> started, Set<String> finished) {
+        Set<ClusterName> members = input.desired().shares().keySet();
+        return !members.isEmpty()
+                && finished.size() >= members.size()
+                && members.stream()
+                        .allMatch(member ->
+                                finished.contains(member.value())
+                                        || hasNotStarted(input, started, member));
+    }
+
+    private static boolean hasNotStarted(
+            StatusAggregationInput input, Set<ClusterName> started, ClusterName member) {
+        return input.syncedView(member).isPresent() && !started.contains(member);
+    }
+
+    private static void putResult(ObjectNode status, Map<String, JobOutcome> results, Instant now) {
+        status.remove(List.of("active", "ready", "terminating"));
+        for (Map.Entry<String, JobOutcome> result : results.entrySet()) {
+            JobOutcome outcome = result.getValue();
+            if (outcome.failed()) {
+                putCondition(
+                        status,
+                        Condition.of(
+                                JobOutcome.FAILED,
+                                true,
+                                outcome.reason(),
+                                result.getKey() + ": " + outcome.message(),
+                                now));
+                return;
+            }
+        }
+        status.put("completionTime", now.toString());
+        putCondition(
+                status,
+                Condition.of(
+                        JobOutcome.COMPLETE,
+                        true,
+                        "CompletionsReached",
+                        "completed in " + String.join(", ", results.keySet()),
+                        now));
+    }
+
+    private static int sum(Collection<Document> copies, String field) {
+        return copies.stream()
+                .mapToInt(copy -> Math.max(0, copy.at("status", field).asInt()))
+                .sum();
+    }
+}

@@ -1,0 +1,273 @@
+package dev.portolan.propagation.report;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.policy.DriftRule;
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.propagation.apply.ControlFinding;
+import dev.portolan.propagation.apply.KeepMark;
+import dev.portolan.propagation.apply.PropagationControls;
+import dev.portolan.propagation.desired.FederationSnapshot;
+import dev.portolan.propagation.observe.MemberView;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Builds the conditions that report the {@link PropagationControls}. A Placement has each only
+ * while its control is in use. One instance serves one reconciliation.
+ */
+final class ControlConditions {
+    private static final Set<String> TYPES =
+            Set.of(
+                    Placement.SUSPENDED,
+                    Placement.DRIFTED,
+                    Placement.KEPT_ON_DELETE,
+                    Placement.STARTED);
+
+    private final PropagationControls controls;
+    private final Map<ClusterName, MemberView> views;
+    private final StartCondition start;
+    private final Instant now;
+
+    ControlConditions(
+            FederationSnapshot snapshot, Map<ClusterName, MemberView> views, Instant now) {
+        this.controls = snapshot.controls();
+        this.views = views;
+        this.start = new StartCondition(snapshot);
+        this.now = now;
+    }
+
+    /** Returns those of a Placement's conditions that this class builds. */
+    static List<Condition> among(Placement placement) {
+        return placement.status().conditions().stream()
+                .filter(condition -> TYPES.contains(condition.type()))
+                .toList();
+    }
+
+    /** Returns the condition of a suspended member; empty for any other. */
+    static Optional<Condition> ofMember(MemberCluster member, MemberView view, Instant now) {
+        if (!member.spec().suspend()) {
+            return Optional.empty();
+        }
+        boolean changesWait =
+                view.findings().values().stream()
+                        .anyMatch(finding -> finding.kind() == ControlFinding.Kind.Suspended);
+        return member.condition(Placement.SUSPENDED)
+                .filter(_ -> !view.planned())
+                .or(() ->
+                        Optional.of(
+                                suspended(
+                                        "spec.suspend is set",
+                                        changesWait ? List.of("this member") : List.of(),
+                                        now)));
+    }
+
+    /**
+     * Returns the Placement with its new conditions, or empty if they are unchanged.
+     *
+     * @param content the Placement, with any other change
+     */
+    Optional<Document> next(Document content, Placement placement, StoredObject template) {
+        ResourceKey workload = template.key();
+        List<Condition> before = among(placement);
+        if (before.isEmpty()
+                && controls.uses().isEmpty()
+                && controls.suspendedMembers().isEmpty()
+                && !controls.awaitingStart().contains(workload)) {
+            return Optional.empty();
+        }
+        boolean isPlanned =
+                placement.spec().clusters().stream().allMatch(share -> isPlanned(share.cluster()));
+        List<Condition> after =
+                Stream.of(
+                                suspension(placement, workload),
+                                isPlanned
+                                        ? drift(placement, workload)
+                                        : find(before, Placement.DRIFTED),
+                                isPlanned
+                                        ? keep(placement, workload)
+                                        : find(before, Placement.KEPT_ON_DELETE),
+                                controls.awaitingStart().contains(workload)
+                                        ? Optional.of(start.decide(placement, template, now))
+                                        : find(before, Placement.STARTED).filter(Condition::isTrue))
+                        .flatMap(Optional::stream)
+                        .map(condition -> condition.mergeInto(before).getLast())
+                        .toList();
+        if (Set.copyOf(after).equals(Set.copyOf(before))) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                content.edit(root -> {
+                    ArrayNode conditions = root.withArray("/status/conditions");
+                    conditions.removeIf(
+                            condition -> TYPES.contains(condition.path("type").asText()));
+                    after.forEach(condition -> conditions.add(Json.tree(condition)));
+                }));
+    }
+
+    /** Returns false until this leader has compared a member's copies, or found it not Ready. */
+    private boolean isPlanned(ClusterName member) {
+        MemberView view = views.get(member);
+        return view != null && (view.planned() || !view.health().ready().orElse(true));
+    }
+
+    private Optional<Condition> suspension(Placement placement, ResourceKey workload) {
+        List<String> causes = new ArrayList<>();
+        controls.suspendedBy(workload)
+                .ifPresentOrElse(
+                        source -> causes.add("suspended by " + source),
+                        () ->
+                                placement
+                                        .objects(workload)
+                                        .forEach(key ->
+                                                controls.suspendedBy(key)
+                                                        .ifPresent(source ->
+                                                                causes.add(
+                                                                        key
+                                                                                + " is suspended by"
+                                                                                + " "
+                                                                                + source))));
+        membersOf(placement)
+                .filter(controls.suspendedMembers()::contains)
+                .forEach(member -> causes.add("member " + member + " is suspended"));
+        if (causes.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> waitingMembers =
+                membersOf(placement)
+                        .filter(member ->
+                                placement
+                                        .objects(workload)
+                                        .anyMatch(key ->
+                                                finding(member, key, ControlFinding.Kind.Suspended)
+                                                        .isPresent()))
+                        .map(ClusterName::value)
+                        .toList();
+        return Optional.of(suspended(String.join("; ", causes), waitingMembers, now));
+    }
+
+    private static Condition suspended(String cause, List<String> waitingMembers, Instant now) {
+        return waitingMembers.isEmpty()
+                ? Condition.of(
+                        Placement.SUSPENDED,
+                        true,
+                        "NoChanges",
+                        cause + "; no changes are waiting",
+                        now)
+                : Condition.of(
+                        Placement.SUSPENDED,
+                        true,
+                        "ChangesWaiting",
+                        cause + "; changes are waiting for " + String.join(", ", waitingMembers),
+                        now);
+    }
+
+    private Optional<Condition> drift(Placement placement, ResourceKey workload) {
+        if (controls.drift(workload).mode() != DriftRule.Mode.Report) {
+            return Optional.empty();
+        }
+        String drift =
+                membersOf(placement)
+                        .flatMap(member ->
+                                placement
+                                        .objects(workload)
+                                        .flatMap(key ->
+                                                finding(member, key, ControlFinding.Kind.Drifted)
+                                                        .stream()
+                                                        .map(paths ->
+                                                                "%s: %s %s at %s"
+                                                                        .formatted(
+                                                                                member,
+                                                                                key.type(),
+                                                                                key.name(),
+                                                                                paths))))
+                        .collect(Collectors.joining("; "));
+        return Optional.of(
+                drift.isEmpty()
+                        ? Condition.of(
+                                Placement.DRIFTED,
+                                false,
+                                "NoDrift",
+                                "no copy was changed in its member",
+                                now)
+                        : Condition.of(Placement.DRIFTED, true, "ChangedInMember", drift, now));
+    }
+
+    private Optional<Condition> keep(Placement placement, ResourceKey workload) {
+        List<ClusterName> keeping =
+                membersOf(placement)
+                        .filter(member -> !controls.keptFor(workload, member).isEmpty())
+                        .toList();
+        if (keeping.isEmpty() || !KeepMark.appliesTo(workload)) {
+            return Optional.empty();
+        }
+        String unmarked =
+                keeping.stream()
+                        .filter(member -> !isMarked(member, placement, workload))
+                        .map(ClusterName::value)
+                        .collect(Collectors.joining(", "));
+        return Optional.of(
+                unmarked.isEmpty()
+                        ? Condition.of(
+                                Placement.KEPT_ON_DELETE,
+                                true,
+                                "Marked",
+                                "the copies stay if the template or the policy is deleted",
+                                now)
+                        : Condition.of(
+                                Placement.KEPT_ON_DELETE,
+                                false,
+                                "NotMarked",
+                                "the copies are not yet marked in: " + unmarked,
+                                now));
+    }
+
+    private boolean isMarked(ClusterName member, Placement placement, ResourceKey workload) {
+        MemberView view = views.get(member);
+        return view != null
+                && view.managedObjects().containsKey(workload)
+                && placement
+                        .objects(workload)
+                        .filter(key ->
+                                KeepMark.appliesTo(key) && !controls.keptFor(key, member).isEmpty())
+                        .flatMap(key -> Stream.ofNullable(view.managedObjects().get(key)))
+                        .noneMatch(copy -> KeepMark.of(copy).isEmpty());
+    }
+
+    private Optional<String> finding(
+            ClusterName member, ResourceKey key, ControlFinding.Kind kind) {
+        return Optional.ofNullable(views.get(member))
+                .map(view -> view.findings().get(key))
+                .filter(finding -> finding.kind() == kind)
+                .map(ControlFinding::message);
+    }
+
+    /** Returns the members that have, or should have, a copy. */
+    private static Stream<ClusterName> membersOf(Placement placement) {
+        return Stream.concat(
+                        placement.spec().clusters().stream().map(ClusterReplicas::cluster),
+                        placement.status().clusters().stream()
+                                .map(Placement.ClusterStatus::cluster))
+                .distinct()
+                .sorted();
+    }
+
+    private static Optional<Condition> find(List<Condition> conditions, String type) {
+        return conditions.stream().filter(condition -> condition.type().equals(type)).findAny();
+    }
+}

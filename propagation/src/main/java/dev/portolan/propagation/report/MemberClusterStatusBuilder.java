@@ -1,0 +1,137 @@
+package dev.portolan.propagation.report;
+
+import dev.portolan.members.agent.AgentReport;
+import dev.portolan.members.health.AgentHealth;
+import dev.portolan.members.health.MemberHealth;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.WorkloadAdoption;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.propagation.observe.MemberInventory;
+import dev.portolan.propagation.observe.MemberView;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Builds {@code MemberCluster.status} from a member's view, the leader's in-memory observations of
+ * it. Fields that this leader has not observed yet keep their stored values. Heartbeats and latency
+ * jitter change nothing, because each change is a write to the Raft log. Pure.
+ */
+final class MemberClusterStatusBuilder {
+    private MemberClusterStatusBuilder() {}
+
+    /** Returns the object with its new status, or empty if the status is unchanged. */
+    static Optional<Document> next(
+            Document stored,
+            MemberView view,
+            ServingRule servingRule,
+            Set<ResourceType> placedTypes,
+            Instant now) {
+        if (view.health().ready().isEmpty()) {
+            return Optional.empty();
+        }
+        MemberCluster member = MemberCluster.read(stored);
+        MemberHealth health = view.health();
+        List<Condition> conditions = new ArrayList<>(member.status().conditions());
+        setCondition(
+                conditions,
+                Condition.of(
+                        MemberCluster.READY,
+                        view.isReady(),
+                        health.reason(),
+                        health.message(),
+                        now));
+        setCondition(conditions, health.agent().condition(now));
+        servingRule
+                .condition(member, health)
+                .ifPresent(condition -> setCondition(conditions, condition));
+        ControlConditions.ofMember(member, view, now)
+                .ifPresentOrElse(
+                        condition -> setCondition(conditions, condition),
+                        () ->
+                                conditions.removeIf(
+                                        condition -> condition.type().equals(Placement.SUSPENDED)));
+        MemberCluster.Status after = buildStatus(stored, conditions, view, placedTypes, now);
+        return after.equals(member.status())
+                ? Optional.empty()
+                : Optional.of(stored.edit(root -> root.set("status", Json.tree(after))));
+    }
+
+    /** Replaces a condition in place, because a new order would count as a change. */
+    private static void setCondition(List<Condition> conditions, Condition next) {
+        Condition merged = next.mergeInto(conditions).getLast();
+        conditions.replaceAll(existing -> existing.type().equals(next.type()) ? merged : existing);
+        if (!conditions.contains(merged)) {
+            conditions.add(merged);
+        }
+    }
+
+    private static MemberCluster.Status buildStatus(
+            Document stored,
+            List<Condition> conditions,
+            MemberView view,
+            Set<ResourceType> placedTypes,
+            Instant now) {
+        MemberCluster.Status before = MemberCluster.read(stored).status();
+        Optional<MemberInventory> inventory = view.inventory();
+        return new MemberCluster.Status(
+                conditions,
+                inventory
+                        .map(MemberInventory::kubernetesVersion)
+                        .orElse(before.kubernetesVersion()),
+                inventory.map(MemberInventory::apis).orElse(before.apis()),
+                inventory.map(MemberInventory::nodeShapes).orElse(before.nodeShapes()),
+                inventory.map(MemberInventory::allocatable).orElse(before.allocatable()),
+                inventory.map(MemberInventory::foreign).orElse(before.foreign()),
+                inventory.map(MemberInventory::storage).orElse(before.storage()),
+                LatencyDamping.next(before.latency(), view.agentReport().latency(), now),
+                conditions.equals(before.conditions())
+                        ? before.heartbeat()
+                        : view.health().agent().heartbeat().or(before::heartbeat),
+                unreachable(before, view),
+                before.clusterId(),
+                before.endpoint(),
+                view.health().agent().reason() == AgentHealth.Reason.NoAgent
+                        ? Optional.empty()
+                        : view.agentReport().agent().or(before::agent),
+                inventory.map(MemberInventory::nodePools).orElse(before.nodePools()),
+                view.observed()
+                        ? Optional.of(view.facts().adoptable())
+                                .filter(adoptable ->
+                                        WorkloadAdoption.isAllowedBy(stored)
+                                                || !adoptable.isEmpty())
+                        : before.adoptable(),
+                AppliedTypes.next(before, view, placedTypes),
+                volumeClaims(before, view));
+    }
+
+    /** Only a complete list from a Ready member shows that a claim is gone. */
+    private static Map<String, List<String>> volumeClaims(
+            MemberCluster.Status before, MemberView view) {
+        return view.isReady() && view.facts().syncedTypes().contains(ResourceType.VOLUME_CLAIMS)
+                ? view.facts().volumeClaims()
+                : before.volumeClaims();
+    }
+
+    /**
+     * Returns the peers that the member cannot reach. The list is cleared when the agent stops, so
+     * that its last report does not divert traffic forever.
+     */
+    private static List<ClusterName> unreachable(MemberCluster.Status before, MemberView view) {
+        if (view.isReady() && !view.health().agent().isReady()) {
+            return List.of();
+        }
+        return view.agentReport().equals(AgentReport.EMPTY)
+                ? before.unreachable()
+                : view.agentReport().unreachable();
+    }
+}

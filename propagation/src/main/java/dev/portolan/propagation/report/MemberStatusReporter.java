@@ -1,0 +1,168 @@
+package dev.portolan.propagation.report;
+
+import com.google.common.collect.Maps;
+
+import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.control.SkippedObjectReporter;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceRanges;
+import dev.portolan.model.resource.ResourceStore.Subscription;
+import dev.portolan.model.resource.StoreException;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Write;
+import dev.portolan.model.resource.WriteOutcome;
+import dev.portolan.propagation.desired.FederationSnapshot;
+import dev.portolan.propagation.desired.FederationSnapshot.Member;
+import dev.portolan.propagation.observe.LeaderContext;
+import dev.portolan.propagation.observe.MemberView;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * Writes a member's view to its MemberCluster's status, and then passes the view on to the {@link
+ * TemplateStatusReporter}. That order matters: a pod's requests must leave its node's free capacity
+ * before its Placement releases the reservation, or the scheduler could assign that capacity twice.
+ */
+public final class MemberStatusReporter implements Reconciler<ClusterName> {
+    /** The least time between two writes of one member's status, unless a condition changes. */
+    private static final Duration MIN_WRITE_INTERVAL = Duration.ofMillis(250);
+
+    private static final Logger LOG = LoggerFactory.getLogger(MemberStatusReporter.class);
+
+    private final LeaderContext leader;
+    private final SkippedObjectReporter setAside;
+    private final Map<ClusterName, Instant> lastWrites = new ConcurrentHashMap<>();
+
+    public MemberStatusReporter(LeaderContext leader) {
+        this.leader = leader;
+        setAside =
+                new SkippedObjectReporter(
+                        leader.events(),
+                        (key, cause) -> LOG.warn("event=set-aside object=\"{}\"", key, cause));
+    }
+
+    @Override
+    public List<Subscription> subscribe(Consumer<ClusterName> enqueue) {
+        // The condition Serving of a member that is not Ready depends on all others.
+        Runnable enqueueUnready =
+                () ->
+                        leader.views().all().values().stream()
+                                .filter(view -> !view.isReady())
+                                .map(MemberView::member)
+                                .forEach(enqueue);
+        return List.of(
+                leader.feed()
+                        .subscribe(change -> {
+                            change.members().forEach(enqueue);
+                            PersistentMap.changedKeys(
+                                            change.before().intents().byMember().sets(),
+                                            change.after().intents().byMember().sets())
+                                    .forEach(enqueue);
+                            if (!change.members().isEmpty()) {
+                                enqueueUnready.run();
+                            }
+                        }),
+                leader.views()
+                        .subscribe(change -> {
+                            enqueue.accept(change.member());
+                            if (change.changes(MemberView::health)
+                                    || change.changes(MemberView::agentReport)) {
+                                enqueueUnready.run();
+                            }
+                        }));
+    }
+
+    @Override
+    public ReconcileResult reconcile(ClusterName member) {
+        Map<ClusterName, MemberView> views = leader.views().all();
+        MemberView view = views.get(member);
+        Optional<FederationSnapshot> snapshot = leader.feed().current();
+        if (view == null) {
+            leader.reportedViews().remove(member);
+            lastWrites.remove(member);
+            return ReconcileResult.DONE;
+        }
+        if (snapshot.isEmpty() || leader.isOutdated(snapshot.get(), MemberCluster.key(member))) {
+            return ReconcileResult.DONE;
+        }
+        Instant now = leader.clock().instant();
+        Optional<Member> stored = snapshot.get().members().find(member);
+        Optional<Document> next =
+                stored.flatMap(found -> nextStatus(found, snapshot.get(), views, now));
+        if (next.isPresent()) {
+            Duration sinceWrite =
+                    Duration.between(lastWrites.getOrDefault(member, Instant.EPOCH), now).abs();
+            StoredObject object = stored.orElseThrow().object();
+            if (sinceWrite.compareTo(MIN_WRITE_INTERVAL) < 0
+                    && MemberCluster.read(next.get())
+                            .status()
+                            .conditions()
+                            .equals(stored.get().cluster().status().conditions())) {
+                return ReconcileResult.after(MIN_WRITE_INTERVAL.minus(sinceWrite));
+            }
+            lastWrites.put(member, now);
+            if (!write(object, next.get())) {
+                return ReconcileResult.RETRY;
+            }
+        }
+        leader.reportedViews().put(view);
+        return ReconcileResult.after(
+                LatencyDamping.untilNextHoldEnds(
+                        stored.stream()
+                                .flatMap(found -> found.cluster().status().latency().stream()),
+                        now,
+                        leader.options().resyncInterval()));
+    }
+
+    private Optional<Document> nextStatus(
+            Member member,
+            FederationSnapshot snapshot,
+            Map<ClusterName, MemberView> views,
+            Instant now) {
+        ClusterName name = member.cluster().name();
+        var servingRule =
+                new ServingRule(
+                        Maps.transformValues(snapshot.members(), Member::cluster).values(),
+                        views,
+                        leader.options(),
+                        now);
+        return MemberClusterStatusBuilder.next(
+                member.object().content(),
+                Objects.requireNonNull(views.get(name)),
+                servingRule,
+                Set.copyOf(ResourceRanges.types(snapshot.intents().byMember().get(name))),
+                now);
+    }
+
+    /**
+     * Returns false after a conflict. A status that is too large must not stop those of the
+     * templates.
+     */
+    private boolean write(StoredObject before, Document after) {
+        try {
+            return leader.store().write(Write.update(before.key(), after, before.revision()))
+                    instanceof WriteOutcome.Written;
+        } catch (StoreException e) {
+            if (!e.isRefusal()) {
+                throw e;
+            }
+            setAside.report(before, e);
+            return true;
+        }
+    }
+}

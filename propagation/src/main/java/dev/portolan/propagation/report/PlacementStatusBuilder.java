@@ -1,0 +1,331 @@
+package dev.portolan.propagation.report;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PodRefusal;
+import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.MessageText;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.workload.PodRequest;
+import dev.portolan.propagation.apply.DesiredObject;
+import dev.portolan.propagation.apply.OverrideFailure;
+import dev.portolan.propagation.observe.MemberView;
+import dev.portolan.propagation.observe.WorkloadReport;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Builds the part of {@code Placement.status} that comes from member clusters: {@code clusters} and
+ * the conditions {@code Applied} and {@code Healthy}. A Placement is the scheduler's decision that
+ * assigns each member a share of a workload's replicas. Pure.
+ */
+final class PlacementStatusBuilder {
+    private PlacementStatusBuilder() {}
+
+    /**
+     * Returns the Placement with its new status, or empty if the status is unchanged.
+     *
+     * @param workload the key of the placed object
+     * @param upToDate for each member, whether it has the current manifest of the placed object
+     */
+    static Optional<Document> next(
+            Document stored,
+            Placement placement,
+            ResourceKey workload,
+            Map<ClusterName, MemberView> views,
+            Map<ClusterName, Boolean> upToDate,
+            Instant now) {
+        List<Placement.ClusterStatus> clusters = clusterStatuses(placement, workload, views, now);
+        List<Condition> conditions = placement.status().conditions();
+        conditions =
+                overrideFailure(placement, workload, views, now)
+                        .orElseGet(() -> appliedCondition(placement, clusters, upToDate, now))
+                        .mergeInto(conditions);
+        conditions =
+                healthyCondition(
+                                placement,
+                                workload,
+                                views,
+                                desiredReplicas(placement, workload, views, upToDate),
+                                clusters,
+                                now)
+                        .mergeInto(conditions);
+        boolean unchanged =
+                clusters.equals(placement.status().clusters())
+                        && Set.copyOf(conditions)
+                                .equals(Set.copyOf(placement.status().conditions()));
+        if (unchanged) {
+            return Optional.empty();
+        }
+        List<Condition> newConditions = conditions;
+        return Optional.of(
+                stored.edit(root -> {
+                    root.withObject("/status").set("clusters", Json.array(clusters));
+                    root.withObject("/status").set("conditions", Json.array(newConditions));
+                }));
+    }
+
+    /**
+     * Returns a status for each member that is assigned, still has the workload, or recently
+     * refused to create its pods.
+     */
+    private static List<Placement.ClusterStatus> clusterStatuses(
+            Placement placement,
+            ResourceKey workload,
+            Map<ClusterName, MemberView> views,
+            Instant now) {
+        Set<ClusterName> names = new TreeSet<>();
+        placement.spec().clusters().forEach(share -> names.add(share.cluster()));
+        views.forEach((name, view) -> {
+            if (view.workloads().containsKey(workload)) {
+                names.add(name);
+            }
+        });
+        Map<ClusterName, Placement.ClusterStatus> before = new TreeMap<>();
+        placement.status().clusters().forEach(status -> before.put(status.cluster(), status));
+        before.values().stream()
+                .filter(status ->
+                        views.containsKey(status.cluster())
+                                && PodRefusalStatus.isActive(status.refusal(), now))
+                .forEach(status -> names.add(status.cluster()));
+        List<Placement.ClusterStatus> clusters = new ArrayList<>();
+        for (ClusterName name : names) {
+            MemberView view = views.get(name);
+            if (view == null || !view.observed()) {
+                clusters.add(unobservedStatus(name, before.get(name)));
+            } else {
+                int share =
+                        placement.spec().clusters().stream()
+                                .filter(assigned -> assigned.cluster().equals(name))
+                                .mapToInt(ClusterReplicas::replicas)
+                                .sum();
+                Optional<PodRefusal> refusal =
+                        PodRefusalStatus.next(
+                                Optional.ofNullable(before.get(name))
+                                        .flatMap(Placement.ClusterStatus::refusal),
+                                Optional.ofNullable(view.workloads().get(workload)),
+                                share,
+                                now);
+                clusters.add(observedStatus(placement, workload, view, refusal));
+            }
+        }
+        return clusters;
+    }
+
+    /**
+     * Keeps the status that the previous leader wrote, until this leader has observed the member.
+     */
+    private static Placement.ClusterStatus unobservedStatus(
+            ClusterName name, Placement.@Nullable ClusterStatus before) {
+        return before != null
+                ? before
+                : new Placement.ClusterStatus(
+                        name,
+                        Optional.empty(),
+                        0,
+                        ResourceVector.ZERO,
+                        "the member has not been observed yet");
+    }
+
+    private static Placement.ClusterStatus observedStatus(
+            Placement placement,
+            ResourceKey workload,
+            MemberView view,
+            Optional<PodRefusal> refusal) {
+        WorkloadReport report = view.workloads().get(workload);
+
+        Optional<WorkloadReport.UnschedulablePods> unschedulable =
+                report == null ? Optional.empty() : report.unschedulable();
+        return new Placement.ClusterStatus(
+                view.member(),
+                report == null ? Optional.empty() : report.appliedRevision(),
+                report == null || !report.runsPods() || !view.isReady() ? 0 : report.ready(),
+                report == null
+                        ? ResourceVector.ZERO
+                        : report.podRequests().atMost(PodRequest.MAX_AMOUNT),
+                message(placement, workload, view),
+                unschedulable.map(WorkloadReport.UnschedulablePods::pods).orElse(0),
+                unschedulable.map(WorkloadReport.UnschedulablePods::since),
+                refusal);
+    }
+
+    private static String message(Placement placement, ResourceKey workload, MemberView view) {
+        if (!view.isReady()) {
+            return "the member is not Ready: " + view.health().reason();
+        }
+        Set<String> messages = new LinkedHashSet<>();
+        String workloadProblem = view.problems().get(workload);
+        if (workloadProblem != null) {
+            messages.add(workloadProblem);
+        }
+        WorkloadReport report = view.workloads().get(workload);
+        if (report != null) {
+            if (!report.interpreterError().isEmpty()) {
+                messages.add(report.interpreterError());
+            }
+            report.refused()
+                    .ifPresent(refused -> messages.add("pods are refused: " + refused.message()));
+            report.unschedulable()
+                    .ifPresent(unschedulable ->
+                            messages.add(
+                                    unschedulable.pods()
+                                            + (unschedulable.pods() == 1 ? " pod is" : " pods are")
+                                            + " pending: "
+                                            + unschedulable.message()));
+        }
+        for (Placement.Dependency dependency : placement.spec().dependencies()) {
+            ResourceKey key = dependency.key(placement.namespace());
+            String problem = view.problems().get(key);
+            if (problem != null) {
+                messages.add(key.type() + " " + key.name() + ": " + problem);
+            }
+        }
+        return MessageText.abbreviate(String.join("; ", messages));
+    }
+
+    /** Returns the condition {@code Applied} if an override of the object or a dependency fails. */
+    private static Optional<Condition> overrideFailure(
+            Placement placement,
+            ResourceKey workload,
+            Map<ClusterName, MemberView> views,
+            Instant now) {
+        List<String> failures = new ArrayList<>();
+        for (ClusterReplicas share : placement.spec().clusters()) {
+            MemberView view = views.get(share.cluster());
+            if (view != null && !view.problems().isEmpty()) {
+                Stream.concat(
+                                Stream.of(workload),
+                                placement.spec().dependencies().stream()
+                                        .map(dependency -> dependency.key(placement.namespace())))
+                        .filter(key ->
+                                OverrideFailure.isCauseOf(view.problems().getOrDefault(key, "")))
+                        .forEach(key ->
+                                failures.add(
+                                        key.type()
+                                                + " "
+                                                + key.name()
+                                                + ": "
+                                                + view.problems().get(key)));
+            }
+        }
+        return failures.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        Condition.of(
+                                Placement.APPLIED,
+                                false,
+                                OverrideFailure.REASON,
+                                MessageText.abbreviate(String.join("; ", failures)),
+                                now));
+    }
+
+    private static Condition appliedCondition(
+            Placement placement,
+            List<Placement.ClusterStatus> clusters,
+            Map<ClusterName, Boolean> upToDate,
+            Instant now) {
+        if (placement.spec().clusters().isEmpty()) {
+            return Condition.of(
+                    Placement.APPLIED,
+                    false,
+                    "Unplaced",
+                    "the object is not placed on any cluster",
+                    now);
+        }
+        List<String> missing = new ArrayList<>();
+        for (ClusterReplicas share : placement.spec().clusters()) {
+            if (!upToDate.getOrDefault(share.cluster(), false)) {
+                String reason =
+                        clusters.stream()
+                                .filter(status -> status.cluster().equals(share.cluster()))
+                                .map(Placement.ClusterStatus::message)
+                                .findFirst()
+                                .orElse("");
+                missing.add(
+                        reason.isEmpty()
+                                ? share.cluster().value()
+                                : share.cluster() + " (" + reason + ")");
+            }
+        }
+        return missing.isEmpty()
+                ? Condition.of(
+                        Placement.APPLIED,
+                        true,
+                        "Applied",
+                        "every cluster has the newest template",
+                        now)
+                : Condition.of(
+                        Placement.APPLIED,
+                        false,
+                        "NotApplied",
+                        "not yet applied to: " + String.join(", ", missing),
+                        now);
+    }
+
+    /**
+     * Returns the sum of the assigned or autoscaled replicas of all members, plus the unplaced
+     * replicas.
+     */
+    private static int desiredReplicas(
+            Placement placement,
+            ResourceKey workload,
+            Map<ClusterName, MemberView> views,
+            Map<ClusterName, Boolean> upToDate) {
+        int unplaced = placement.spec().replicas();
+        int desired = 0;
+        for (ClusterReplicas share : placement.spec().clusters()) {
+            unplaced -= share.replicas();
+            desired +=
+                    Optional.ofNullable(views.get(share.cluster()))
+                            .filter(_ -> upToDate.getOrDefault(share.cluster(), false))
+                            .flatMap(view -> view.autoscaledReplicas(workload))
+                            .orElse(share.replicas());
+        }
+        return desired + Math.max(0, unplaced);
+    }
+
+    private static Condition healthyCondition(
+            Placement placement,
+            ResourceKey workload,
+            Map<ClusterName, MemberView> views,
+            int desired,
+            List<Placement.ClusterStatus> clusters,
+            Instant now) {
+        boolean isCustomWorkload =
+                workload.type().group().contains(".") && placement.spec().request().pods() > 0;
+        if (!DesiredObject.isWorkload(workload.type()) && !isCustomWorkload) {
+            return Condition.of(Placement.HEALTHY, true, "NoPods", "the object runs no pods", now);
+        }
+        Optional<String> interpreterError =
+                views.values().stream()
+                        .filter(MemberView::isReady)
+                        .flatMap(view -> Stream.ofNullable(view.workloads().get(workload)))
+                        .map(WorkloadReport::interpreterError)
+                        .filter(error -> !error.isEmpty())
+                        .findFirst();
+        if (interpreterError.isPresent()) {
+            return Condition.of(
+                    Placement.HEALTHY, false, "InterpreterFailed", interpreterError.get(), now);
+        }
+        int ready = clusters.stream().mapToInt(Placement.ClusterStatus::ready).sum();
+        String message = ready + " of " + desired + " replicas are ready";
+        return ready >= desired
+                ? Condition.of(Placement.HEALTHY, true, "ReplicasReady", message, now)
+                : Condition.of(Placement.HEALTHY, false, "ReplicasMissing", message, now);
+    }
+}

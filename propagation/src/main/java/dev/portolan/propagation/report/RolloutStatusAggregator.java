@@ -1,0 +1,221 @@
+package dev.portolan.propagation.report;
+
+import static dev.portolan.propagation.report.StatusFields.putCondition;
+import static dev.portolan.propagation.report.StatusFields.putCount;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.propagation.observe.WorkloadReport;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.ToIntFunction;
+
+/**
+ * Aggregates the status of Deployments, StatefulSets, ReplicaSets and DaemonSets across member
+ * clusters. Pure.
+ *
+ * <p>{@code kubectl rollout status} compares the counts with {@code spec.replicas}, which one
+ * member alone can satisfy if replicas are duplicated. If the counts could mislead it, {@code
+ * observedGeneration} is held back until the rollout is complete.
+ */
+final class RolloutStatusAggregator {
+    static final String DEADLINE_EXCEEDED = "ProgressDeadlineExceeded";
+
+    private final StatusAggregationInput input;
+    private final List<WorkloadReport> reports;
+
+    private RolloutStatusAggregator(StatusAggregationInput input) {
+        this.input = input;
+        this.reports = input.reports();
+    }
+
+    static void aggregateDeployment(StatusAggregationInput input, ObjectNode status) {
+        var rollout = new RolloutStatusAggregator(input);
+        rollout.putReplicas(status);
+        int expected = rollout.expectedReplicas();
+        int updated = rollout.sum(WorkloadReport::updated);
+        int available = rollout.sum(WorkloadReport::available);
+        putCount(status, "updatedReplicas", updated);
+        putCount(status, "unavailableReplicas", Math.max(0, expected - available));
+        boolean replaced = rollout.sum(WorkloadReport::replicas) <= updated && available >= updated;
+        boolean complete = rollout.isObservedByAllMembers() && replaced && updated >= expected;
+        boolean countsShowProgress = input.template().at("spec", "replicas").asInt() >= expected;
+        Optional<Condition> stalled =
+                rollout.isObservedByAllMembers() ? rollout.stalledCondition() : Optional.empty();
+        rollout.withdrawObservedGeneration(status, rollout.isObservedByAllMembers());
+        if (complete || countsShowProgress || stalled.isPresent()) {
+            rollout.advanceObservedGeneration(status);
+        }
+        putCondition(
+                status,
+                Condition.of(
+                        "Available",
+                        available >= expected,
+                        available >= expected
+                                ? "MinimumReplicasAvailable"
+                                : "MinimumReplicasUnavailable",
+                        available
+                                + " of "
+                                + expected
+                                + " replicas are available across the federation",
+                        input.now()));
+        putCondition(
+                status,
+                input.staged()
+                        .map(staged -> staged.progressing(input))
+                        .or(() -> stalled)
+                        .orElseGet(() ->
+                                Condition.of(
+                                        "Progressing",
+                                        true,
+                                        complete ? "NewReplicaSetAvailable" : "ReplicaSetUpdated",
+                                        complete
+                                                ? "every member runs the newest template"
+                                                : "the rollout is still in progress in some"
+                                                        + " members",
+                                        input.now())));
+    }
+
+    static void aggregateStatefulSet(StatusAggregationInput input, ObjectNode status) {
+        var rollout = new RolloutStatusAggregator(input);
+        rollout.putReplicas(status);
+        status.put("availableReplicas", rollout.sum(WorkloadReport::available));
+        putCount(status, "updatedReplicas", rollout.sum(WorkloadReport::updated));
+        int partition =
+                input.template().at("spec", "updateStrategy", "rollingUpdate", "partition").asInt();
+        boolean onDelete =
+                input.template().text("spec", "updateStrategy", "type").equals("OnDelete");
+        boolean complete =
+                rollout.sum(WorkloadReport::ready) >= rollout.expectedReplicas()
+                        && (onDelete
+                                || rollout.reports.stream()
+                                        .allMatch(report ->
+                                                report.updated() >= report.desired() - partition));
+        rollout.withdrawObservedGeneration(
+                status,
+                rollout.isObservedByAllMembers()
+                        && (onDelete
+                                || rollout.reports.stream()
+                                        .allMatch(report ->
+                                                report.updated() >= report.desired() - partition)));
+        // Revision hashes differ between members, so only observedGeneration can show kubectl that
+        // an update is in progress.
+        if (complete) {
+            rollout.advanceObservedGeneration(status);
+        }
+    }
+
+    static void aggregateReplicaSet(StatusAggregationInput input, ObjectNode status) {
+        var rollout = new RolloutStatusAggregator(input);
+        rollout.putReplicas(status);
+        rollout.advanceObservedGeneration(status);
+    }
+
+    static void aggregateDaemonSet(StatusAggregationInput input, ObjectNode status) {
+        var rollout = new RolloutStatusAggregator(input);
+        status.put("desiredNumberScheduled", rollout.sum(WorkloadReport::desired));
+        status.put("currentNumberScheduled", rollout.sum(WorkloadReport::replicas));
+        status.put("numberReady", rollout.sum(WorkloadReport::ready));
+        status.put(
+                "numberMisscheduled",
+                input.copies().values().stream()
+                        .mapToInt(copy -> copy.at("status", "numberMisscheduled").asInt())
+                        .sum());
+        putCount(status, "updatedNumberScheduled", rollout.sum(WorkloadReport::updated));
+        putCount(status, "numberAvailable", rollout.sum(WorkloadReport::available));
+        putCount(
+                status,
+                "numberUnavailable",
+                rollout.sum(report -> Math.max(0, report.desired() - report.available())));
+        rollout.withdrawObservedGeneration(status, rollout.isObservedByAllMembers());
+        rollout.advanceObservedGeneration(status);
+    }
+
+    private void putReplicas(ObjectNode status) {
+        status.put("replicas", sum(WorkloadReport::replicas));
+        putCount(status, "readyReplicas", sum(WorkloadReport::ready));
+        putCount(status, "availableReplicas", sum(WorkloadReport::available));
+    }
+
+    /**
+     * Sets {@code observedGeneration} back while a change of overrides is on its way. Such a change
+     * leaves the template's generation alone, so kubectl would take the old pods for the new ones.
+     */
+    private void withdrawObservedGeneration(ObjectNode status, boolean hasArrived) {
+        long generation = input.template().at("metadata", "generation").asLong();
+        if (!hasArrived
+                && status.path("observedGeneration").asLong() >= generation
+                && (input.desired().overrides().hasRules()
+                        || input.copies().values().stream().anyMatch(ManagedMetadata::isOverridden))
+                && input.desired().shares().keySet().stream()
+                        .allMatch(member -> input.syncedView(member).isPresent())) {
+            putCount(
+                    status, "observedGeneration", Math.clamp(generation - 1, 0, Integer.MAX_VALUE));
+        }
+    }
+
+    private void advanceObservedGeneration(ObjectNode status) {
+        if (isObservedByAllMembers()) {
+            status.put(
+                    "observedGeneration", input.template().at("metadata", "generation").asLong());
+        }
+    }
+
+    private boolean isObservedByAllMembers() {
+        return input.allUpToDate()
+                && reports.stream().allMatch(WorkloadReport::generationObserved)
+                && input.desired().shares().keySet().stream()
+                        .allMatch(member -> input.syncedView(member).isPresent());
+    }
+
+    /**
+     * Returns the sum of the assigned or autoscaled replicas of all members, plus the unplaced
+     * replicas.
+     */
+    private int expectedReplicas() {
+        ResourceKey key = input.desired().key();
+        // Overrides may ask for fewer replicas in all than the template does.
+        int unplaced =
+                input.desired().overrides().mayChangeReplicas(input.template())
+                        ? input.desired().asked()
+                        : input.template().at("spec", "replicas").asInt(1);
+        int expected = 0;
+        for (Map.Entry<ClusterName, Integer> share : input.desired().shares().entrySet()) {
+            unplaced -= share.getValue();
+            expected +=
+                    input.syncedView(share.getKey())
+                            .flatMap(view -> view.autoscaledReplicas(key))
+                            .orElse(share.getValue());
+        }
+        return expected + Math.max(0, unplaced);
+    }
+
+    private Optional<Condition> stalledCondition() {
+        return input.placedCopies().entrySet().stream()
+                .flatMap(copy ->
+                        StatusFields.findCondition(copy.getValue(), "Progressing")
+                                .filter(condition ->
+                                        condition.path("reason").asText().equals(DEADLINE_EXCEEDED))
+                                .map(condition ->
+                                        Condition.of(
+                                                "Progressing",
+                                                false,
+                                                DEADLINE_EXCEEDED,
+                                                copy.getKey()
+                                                        + ": "
+                                                        + condition.path("message").asText(),
+                                                input.now()))
+                                .stream())
+                .findFirst();
+    }
+
+    private int sum(ToIntFunction<WorkloadReport> count) {
+        return reports.stream().mapToInt(count).sum();
+    }
+}

@@ -1,0 +1,165 @@
+package dev.portolan.propagation.report;
+
+import com.google.common.collect.Maps;
+
+import dev.portolan.members.FederationUid;
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Write;
+import dev.portolan.propagation.apply.DesiredObject;
+import dev.portolan.propagation.apply.ManifestCache;
+import dev.portolan.propagation.apply.OverrideFailure;
+import dev.portolan.propagation.desired.FederationSnapshot;
+import dev.portolan.propagation.observe.MemberView;
+import dev.portolan.propagation.observe.WorkloadReport;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Plans the status of one template, a user's object in the control cluster, and that of its
+ * Placement, from the copies in members. No I/O; an instance serves one reconciliation.
+ */
+final class TemplateStatusPlanner {
+    private final FederationSnapshot snapshot;
+    private final Map<ClusterName, MemberView> views;
+    private final ManifestCache manifests;
+    private final Instant now;
+
+    TemplateStatusPlanner(
+            FederationSnapshot snapshot,
+            Map<ClusterName, MemberView> views,
+            FederationUid federation,
+            Instant now) {
+        this.snapshot = snapshot;
+        this.views = views;
+        this.manifests = new ManifestCache(federation);
+        this.now = now;
+    }
+
+    /** Returns true if the templates of a type get their status from the members. */
+    static boolean isAggregated(ResourceType type, FederationSnapshot snapshot) {
+        return TemplateStatusAggregator.TYPES.contains(type)
+                || snapshot.customStatusTypes().contains(type);
+    }
+
+    /**
+     * Returns true if a template's Placement has, or should have, a condition about the propagation
+     * controls.
+     */
+    static boolean reportsControls(ResourceKey key, FederationSnapshot snapshot) {
+        return snapshot.controls().uses().containsKey(key)
+                || snapshot.placementOf(key)
+                        .filter(placement -> !ControlConditions.among(placement).isEmpty())
+                        .isPresent();
+    }
+
+    List<Write> plan(ResourceKey key) {
+        Optional<DesiredObject> desired = snapshot.desired(key);
+        Map<ClusterName, Boolean> upToDate = desired.map(this::upToDate).orElse(Map.of());
+        Optional<Write> placementStatus =
+                desired.flatMap(placed ->
+                        snapshot.placementOf(key)
+                                .flatMap(placement -> planPlacement(placement, placed, upToDate)));
+        Optional<Write> templateStatus =
+                snapshot.objects()
+                        .find(key)
+                        .filter(_ -> isAggregated(key.type(), snapshot))
+                        .flatMap(template -> planTemplate(template, desired, upToDate));
+        return Stream.concat(placementStatus.stream(), templateStatus.stream()).toList();
+    }
+
+    private Optional<Write> planPlacement(
+            Placement placement, DesiredObject desired, Map<ClusterName, Boolean> upToDate) {
+        StoredObject stored = snapshot.objects().find(placement.key()).orElseThrow();
+        // A new leader must not rewrite every Placement twice while it lists the members.
+        boolean wasApplied =
+                placement.status().conditions().stream()
+                        .anyMatch(condition ->
+                                condition.type().equals(Placement.APPLIED) && condition.isTrue());
+        Map<ClusterName, Boolean> onTarget =
+                Maps.transformEntries(
+                        upToDate,
+                        (member, applied) ->
+                                (applied || (wasApplied && awaitsObservation(member)))
+                                        && !snapshot.staging().isBehind(desired.key(), member));
+        Optional<Document> next =
+                PlacementStatusBuilder.next(
+                        stored.content(), placement, desired.key(), views, onTarget, now);
+        return new ControlConditions(snapshot, views, now)
+                .next(next.orElse(stored.content()), placement, desired.template())
+                .or(() -> next)
+                .map(changed -> update(stored, changed));
+    }
+
+    private boolean awaitsObservation(ClusterName member) {
+        MemberView view = views.get(member);
+        return snapshot.members().containsKey(member)
+                && (view == null || (!view.observed() && view.health().ready().orElse(true)));
+    }
+
+    /** An unplaced template is updated only if it still has an aggregated status. */
+    private Optional<Write> planTemplate(
+            StoredObject template,
+            Optional<DesiredObject> placed,
+            Map<ClusterName, Boolean> upToDate) {
+        if (placed.isEmpty() && !TemplateStatusAggregator.isAggregated(template.content())) {
+            return Optional.empty();
+        }
+        DesiredObject desired = placed.orElseGet(() -> new DesiredObject(template, 0, Map.of()));
+        boolean allUpToDate = !upToDate.isEmpty() && !upToDate.containsValue(false);
+        return TemplateStatusAggregator.next(
+                        new StatusAggregationInput(
+                                desired,
+                                views,
+                                allUpToDate,
+                                now,
+                                snapshot.staging()
+                                        .workload(template.key())
+                                        .flatMap(StagedStatus::of)))
+                .map(changed -> update(desired.template(), changed));
+    }
+
+    /**
+     * Returns, for each assigned member, whether it has the current manifest. Always false in a
+     * namespace that exceeds its memory budget, whose manifests are not rendered.
+     */
+    private Map<ClusterName, Boolean> upToDate(DesiredObject desired) {
+        boolean isOversized =
+                snapshot.intents().holds().oversized().contains(desired.key().namespace());
+        return Map.copyOf(
+                Maps.transformEntries(
+                        desired.shares(),
+                        (member, replicas) ->
+                                !isOversized && isCurrent(desired, member, replicas)));
+    }
+
+    private boolean isCurrent(DesiredObject desired, ClusterName name, int replicas) {
+        MemberView view = views.get(name);
+        FederationSnapshot.Member member = snapshot.members().get(name);
+        WorkloadReport report = view == null ? null : view.workloads().get(desired.key());
+        try {
+            return report != null
+                    && member != null
+                    && report.contentDigest()
+                            .equals(
+                                    ManagedMetadata.contentDigest(
+                                            manifests.render(
+                                                    desired.in(name), member.cluster(), replicas)));
+        } catch (OverrideFailure e) {
+            return false; // Propagation reports the failure.
+        }
+    }
+
+    private static Write update(StoredObject before, Document after) {
+        return Write.update(before.key(), after, before.revision());
+    }
+}

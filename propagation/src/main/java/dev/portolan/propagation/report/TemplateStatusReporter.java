@@ -1,0 +1,65 @@
+package dev.portolan.propagation.report;
+
+import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
+import dev.portolan.model.placement.PodRefusal;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore.Subscription;
+import dev.portolan.model.resource.Write;
+import dev.portolan.propagation.desired.FederationSnapshot;
+import dev.portolan.propagation.observe.LeaderContext;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Writes the status of one template and of its Placement. Every write has a revision precondition.
+ */
+public record TemplateStatusReporter(LeaderContext leader) implements Reconciler<ResourceKey> {
+    @Override
+    public List<Subscription> subscribe(Consumer<ResourceKey> enqueue) {
+        return List.of(
+                leader.feed()
+                        .subscribe(change ->
+                                AffectedTemplates.by(change, leader.reportedViews().all())
+                                        .forEach(enqueue)),
+                leader.reportedViews()
+                        .subscribe(change ->
+                                leader.feed()
+                                        .current()
+                                        .ifPresent(snapshot ->
+                                                AffectedTemplates.by(change, snapshot)
+                                                        .forEach(enqueue))));
+    }
+
+    @Override
+    public ReconcileResult reconcile(ResourceKey key) {
+        return leader.feed()
+                .current()
+                .map(snapshot -> reconcile(key, snapshot))
+                .orElse(ReconcileResult.DONE);
+    }
+
+    private ReconcileResult reconcile(ResourceKey key, FederationSnapshot snapshot) {
+        Instant now = leader.clock().instant();
+        List<Write> writes =
+                new TemplateStatusPlanner(
+                                snapshot, leader.reportedViews().all(), leader.federation(), now)
+                        .plan(key);
+        if (writes.stream().anyMatch(write -> leader.isOutdated(snapshot, write.key()))) {
+            return ReconcileResult.DONE;
+        }
+        ReconcileResult result = ReconcileResult.write(writes);
+        // A member's refusal of pods is forgotten after a time.
+        return snapshot.placementOf(key).stream()
+                .flatMap(placement -> placement.status().clusters().stream())
+                .flatMap(status -> status.refusal().flatMap(PodRefusal::retryAt).stream())
+                .filter(now::isBefore)
+                .min(Comparator.naturalOrder())
+                .map(time -> result.againAfter(Duration.between(now, time)))
+                .orElse(result);
+    }
+}

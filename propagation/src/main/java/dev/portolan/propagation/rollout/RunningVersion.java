@@ -1,0 +1,166 @@
+package dev.portolan.propagation.rollout;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoreException;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.propagation.apply.ContentPins;
+import dev.portolan.propagation.apply.DesiredObject;
+import dev.portolan.propagation.apply.DesiredObjectBuilder;
+import dev.portolan.propagation.apply.OverrideFailure;
+import dev.portolan.propagation.apply.PlacedWorkload;
+import dev.portolan.propagation.desired.FederationSnapshot;
+import dev.portolan.propagation.observe.MemberView;
+import dev.portolan.propagation.staging.StagedWorkload;
+import dev.portolan.propagation.staging.VersionContent;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Finds the version that the members run when a workload first comes under a rollout rule. The
+ * newest template may be an edit that followed the rule by a moment, so the search goes back
+ * through the store's history until a member's copies match.
+ */
+final class RunningVersion {
+    private static final int MAX_STEPS_BACK = 16;
+
+    /** A version, and the dependencies that its Placement had. */
+    record Found(VersionContent content, List<Placement.Dependency> dependencies) {}
+
+    private final StagedWorkload workload;
+    private final FederationSnapshot snapshot;
+    private final ResourceStore store;
+    private final CopyInspector inspector;
+    private final List<MemberView> hosts;
+
+    /** The highest revision among the objects that the last candidate was read from. */
+    private Revision lastChange = Revision.ZERO;
+
+    RunningVersion(
+            StagedWorkload workload,
+            FederationSnapshot snapshot,
+            Map<ClusterName, MemberView> views,
+            ResourceStore store,
+            CopyInspector inspector) {
+        this.workload = workload;
+        this.snapshot = snapshot;
+        this.store = store;
+        this.inspector = inspector;
+        hosts =
+                views.values().stream()
+                        .filter(view ->
+                                view.managedObjects().containsKey(workload.template().key()))
+                        .toList();
+    }
+
+    /** Returns true once this leader has read each of the workload's members, or failed to. */
+    static boolean isKnowable(StagedWorkload workload, Map<ClusterName, MemberView> views) {
+        return workload.placement().spec().clusters().stream()
+                .map(share -> views.get(share.cluster()))
+                .allMatch(view ->
+                        view != null && (view.observed() || !view.health().ready().orElse(true)));
+    }
+
+    /** Returns the newest version that a member runs; the written one if no member has a copy. */
+    Optional<Found> find() {
+        if (hosts.isEmpty() || isRunning(workload.written())) {
+            return Optional.of(
+                    new Found(workload.written(), workload.placement().spec().dependencies()));
+        }
+        try {
+            Revision revision = store.revision();
+            for (int step = 0; step < MAX_STEPS_BACK; step++) {
+                Optional<Found> candidate = asOf(revision);
+                if (candidate.isEmpty() || isRunning(candidate.get().content())) {
+                    return candidate;
+                }
+                revision = new Revision(lastChange.value() - 1);
+            }
+        } catch (StoreException e) {
+            if (e.reason() != StoreException.Reason.EXPIRED) {
+                throw e;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Found> asOf(Revision revision) {
+        lastChange = Revision.ZERO;
+        Function<ResourceKey, Optional<StoredObject>> objects = key -> read(key, revision);
+        return objects.apply(workload.placement().key())
+                .map(object -> Placement.read(object.content()))
+                .flatMap(placement -> {
+                    var built =
+                            PersistentMap.copyOf(
+                                    new DesiredObjectBuilder(objects)
+                                            .buildAll(
+                                                    List.of(
+                                                            PlacedWorkload.of(
+                                                                    placement, List.of()))));
+                    return built.find(workload.template().key())
+                            .map(desired ->
+                                    new Found(
+                                            VersionContent.of(
+                                                    desired,
+                                                    placement.spec().dependencies(),
+                                                    List.of(),
+                                                    built::find,
+                                                    objects),
+                                            placement.spec().dependencies()));
+                });
+    }
+
+    private Optional<StoredObject> read(ResourceKey key, Revision revision) {
+        Optional<StoredObject> found =
+                store.get(key, ReadConsistency.LOCAL)
+                        .filter(current -> !current.revision().isAfter(revision))
+                        .or(() ->
+                                store.listAt(key.type(), key.namespace(), revision).items().stream()
+                                        .filter(object -> object.key().equals(key))
+                                        .findFirst());
+        found.map(StoredObject::revision)
+                .filter(changed -> changed.isAfter(lastChange))
+                .ifPresent(changed -> lastChange = changed);
+        return found;
+    }
+
+    private boolean isRunning(VersionContent content) {
+        return hosts.stream()
+                .anyMatch(view ->
+                        matches(workload.template().key(), content.workload(), view)
+                                && content.configuration().entrySet().stream()
+                                        .filter(entry ->
+                                                view.managedObjects().containsKey(entry.getKey()))
+                                        .allMatch(entry ->
+                                                matches(entry.getKey(), entry.getValue(), view)));
+    }
+
+    private boolean matches(ResourceKey key, VersionContent.Part part, MemberView view) {
+        FederationSnapshot.Member member = snapshot.members().get(view.member());
+        DesiredObject desired =
+                snapshot.desired(key)
+                        .orElseGet(() ->
+                                new DesiredObject(
+                                        StoredObject.derived(key, part.revision(), part.content()),
+                                        0,
+                                        Map.of()));
+        var pin = new ContentPins.Pin.Snapshot(part.revision(), part.content(), part.overrides());
+        try {
+            return member != null
+                    && inspector.isApplied(
+                            desired.withPins(ContentPins.everywhere(pin)).in(view.member()),
+                            member.cluster(),
+                            view);
+        } catch (OverrideFailure e) {
+            return false; // No copy can have been made from this version.
+        }
+    }
+}

@@ -1,0 +1,10 @@
+/**
+ * The controller of staged rollouts. {@link dev.portolan.propagation.rollout.RolloutDecider}
+ * decides which version each member is to run, and {@link
+ * dev.portolan.propagation.rollout.RolloutController} stores that in the Rollout. Propagation acts
+ * on the stored Rollout alone.
+ */
+@NullMarked
+package dev.portolan.propagation.rollout;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,71 @@
+package dev.portolan.propagation.runtime;
+
+import dev.portolan.members.connect.MemberConnection;
+import dev.portolan.members.health.ClusterIdentities;
+import dev.portolan.members.health.HealthEvents;
+import dev.portolan.members.health.MemberProber;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.control.EventSink;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.propagation.observe.LeaderContext;
+import dev.portolan.propagation.observe.MemberObserver;
+
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** The leader's watches of one member cluster and its health probe, over one connection. */
+record MemberSession(MemberConnection connection, MemberObserver observer, MemberProber prober)
+        implements AutoCloseable {
+    /**
+     * Creates a session, which starts its watches in its first probe. The callbacks must not block.
+     *
+     * @param observe called when the member should be observed again
+     * @param probe called when the member should be probed early
+     */
+    static MemberSession of(
+            MemberConnection connection,
+            LeaderContext leader,
+            ClusterIdentities identities,
+            Runnable observe,
+            Runnable probe) {
+        ClusterName member = connection.member();
+        HealthEvents.Recorder events =
+                (severity, reason, message) ->
+                        leader.recordOnMember(member, severity, reason, message);
+        var observer =
+                new MemberObserver(
+                        connection,
+                        leader.views(),
+                        leader.federation(),
+                        leader.options(),
+                        leader.clock(),
+                        (reason, message) ->
+                                events.record(EventSink.Severity.Warning, reason, message),
+                        observe);
+        Supplier<Optional<MemberCluster>> stored =
+                () ->
+                        leader.store()
+                                .get(MemberCluster.key(member), ReadConsistency.LOCAL)
+                                .map(object -> MemberCluster.read(object.content()));
+        return new MemberSession(
+                connection,
+                observer,
+                new MemberProber(
+                        connection,
+                        leader.views().cacheUsage(),
+                        observer,
+                        identities,
+                        leader.options(),
+                        leader.clock(),
+                        stored,
+                        events,
+                        probe));
+    }
+
+    @Override
+    public void close() {
+        prober.close();
+        observer.close();
+    }
+}

@@ -1,0 +1,350 @@
+package dev.portolan.propagation.runtime;
+
+import dev.portolan.controller.Controller;
+import dev.portolan.controller.Controller.Concurrency;
+import dev.portolan.controller.ControllerRuntime;
+import dev.portolan.controller.Listeners;
+import dev.portolan.controller.Reconciler;
+import dev.portolan.members.FederationUid;
+import dev.portolan.members.MembersOptions;
+import dev.portolan.members.connect.LoopSignal;
+import dev.portolan.members.connect.MemberClientFactory;
+import dev.portolan.members.connect.MemberConnection;
+import dev.portolan.members.connect.MemberConnectionRegistry;
+import dev.portolan.members.connect.TokenRenewal;
+import dev.portolan.members.health.ClusterIdentities;
+import dev.portolan.members.inventory.ClusterProfilePublisher;
+import dev.portolan.members.pull.AgentTunnels;
+import dev.portolan.members.view.MemberLink;
+import dev.portolan.model.autoscale.MemberWorkloads;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.control.EventSink;
+import dev.portolan.model.control.Leadership;
+import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.StoreException;
+import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.model.resource.WatchListener;
+import dev.portolan.propagation.apply.CopyKey;
+import dev.portolan.propagation.apply.KeptDeletions;
+import dev.portolan.propagation.apply.ManifestApplier;
+import dev.portolan.propagation.apply.MemberWriteObserver;
+import dev.portolan.propagation.copies.ApplySummary;
+import dev.portolan.propagation.copies.CopyReconciler;
+import dev.portolan.propagation.copies.DerivedObjectsReconciler;
+import dev.portolan.propagation.copies.ExportReporter;
+import dev.portolan.propagation.desired.FederationFeed;
+import dev.portolan.propagation.observe.LeaderContext;
+import dev.portolan.propagation.observe.MemberStatusCache;
+import dev.portolan.propagation.report.MemberStatusReporter;
+import dev.portolan.propagation.report.ServiceImportReporter;
+import dev.portolan.propagation.report.ServiceReporter;
+import dev.portolan.propagation.report.TemplateStatusReporter;
+import dev.portolan.propagation.rollout.BlockingPodRemover;
+import dev.portolan.propagation.rollout.RolloutController;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/**
+ * The entry point of member cluster management on a control node. Every node keeps connections to
+ * all members. The leader also runs the controllers that probe, observe, propagate, report status
+ * and stage rollouts. {@link #close} stops the threads and waits for them.
+ */
+public final class MembersRuntime implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MembersRuntime.class);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
+    /** The time in which a member's watch events join one observation. */
+    private static final Duration OBSERVATION_DELAY = Duration.ofMillis(20);
+
+    /** The time in which the changes in several members join one status. */
+    private static final Duration STATUS_DELAY = Duration.ofMillis(50);
+
+    /** Writes to the store that run at once, and so share an fsync. */
+    private static final Concurrency STORE_WRITERS = Concurrency.shared(8);
+
+    private final ResourceStore store;
+    private final Leadership leadership;
+    private final EventSink events;
+    private final FederationUid federation;
+    private final MembersOptions options;
+    private final InstantSource clock;
+    private final MemberClientFactory clients;
+    private final AgentTunnels tunnels;
+    private final MemberConnectionRegistry connections;
+    private final ClusterIdentities identities;
+    private final KeptDeletions deletions = new KeptDeletions();
+
+    private final Map<ClusterName, MemberSession> sessions = new ConcurrentHashMap<>();
+    private final Listeners<ClusterName> cacheChanges = new Listeners<>();
+
+    private final LoopSignal refreshSignal = new LoopSignal();
+    private final Thread refreshing;
+    private final ControllerRuntime controllers;
+
+    /** The context of the latest term, while this node leads. Guarded by this. */
+    private final NavigableMap<Term, LeaderContext> contexts = new TreeMap<>();
+
+    private MembersRuntime(
+            ControllerRuntime.Ports ports,
+            ResourceStore limitedStore,
+            MemberWriteObserver writes,
+            MembersOptions options,
+            FederationUid federation,
+            InstantSource clock) {
+        store = ports.store();
+        leadership = ports.leadership();
+        events = ports.events();
+        this.federation = federation;
+        this.options = options;
+        this.clock = clock;
+        clients = new MemberClientFactory(options.requestTimeout());
+        tunnels = new AgentTunnels(clients.vertx());
+        connections = new MemberConnectionRegistry(store, clients, tunnels::proxyFor, options);
+        identities = new ClusterIdentities(store);
+        leadership.onChange(this::forgetEndedTerms);
+        refreshing = Thread.ofVirtual().name("members-changes").start(this::followStore);
+        controllers = ControllerRuntime.start(ports, leaderControllers(limitedStore, writes));
+    }
+
+    /**
+     * Starts the background threads and returns without waiting for any member.
+     *
+     * @param limitedStore the store under the storage quotas, for the snapshots of staged versions
+     */
+    public static MembersRuntime start(
+            ControllerRuntime.Ports ports,
+            ResourceStore limitedStore,
+            MemberWriteObserver writes,
+            MembersOptions options,
+            FederationUid federation,
+            InstantSource clock) {
+        return new MembersRuntime(ports, limitedStore, writes, options, federation, clock);
+    }
+
+    private List<Controller<?>> leaderControllers(
+            ResourceStore limitedStore, MemberWriteObserver writes) {
+        var applies = new Listeners<ClusterName>();
+        return List.of(
+                FederationFeed.controller(term -> contextOf(term).feed(), deletions),
+                ofMembers(
+                                "health",
+                                term ->
+                                        new HealthReconciler(
+                                                contextOf(term),
+                                                connections,
+                                                identities,
+                                                sessions,
+                                                cacheChanges))
+                        .withMaxBackoff(options.maxBackoff()),
+                ofMembers(
+                                "observation",
+                                term ->
+                                        new ObservationReconciler(
+                                                contextOf(term), sessions, cacheChanges))
+                        .withBatchDelay(OBSERVATION_DELAY),
+                ofMembers(
+                        "derived-objects",
+                        term ->
+                                new DerivedObjectsReconciler(
+                                        contextOf(term),
+                                        member -> connections.connection(member).catalog())),
+                ofCopies(
+                        "copies",
+                        term ->
+                                new CopyReconciler(
+                                        contextOf(term),
+                                        new ManifestApplier(
+                                                connections::connection,
+                                                federation,
+                                                () -> leadership.leaderTerm().filter(term::equals),
+                                                writes,
+                                                applies::publish),
+                                        connections::subscribe)),
+                ofMembers("apply-summary", _ -> new ApplySummary(applies))
+                        .withBatchDelay(ApplySummary.PERIOD),
+                ofCopies(
+                        "export-status",
+                        term -> new ExportReporter(contextOf(term), connections::connection)),
+                ofCopies(
+                        "blocking-pods",
+                        term ->
+                                new BlockingPodRemover(
+                                        contextOf(term), term, connections::connection, writes)),
+                ofMembers("member-status", term -> new MemberStatusReporter(contextOf(term))),
+                Controller.of(
+                                "template-status",
+                                STORE_WRITERS,
+                                term -> new TemplateStatusReporter(contextOf(term)))
+                        .withBatchDelay(STATUS_DELAY),
+                Controller.of(
+                        "member-services",
+                        STORE_WRITERS,
+                        term -> new ServiceReporter(contextOf(term))),
+                Controller.of(
+                        "service-imports",
+                        STORE_WRITERS,
+                        term -> new ServiceImportReporter(contextOf(term))),
+                Controller.of(
+                        "rollouts",
+                        Concurrency.PER_NAMESPACE,
+                        term -> new RolloutController(contextOf(term), limitedStore)));
+    }
+
+    private static Controller<ClusterName> ofMembers(
+            String name, Function<Term, Reconciler<ClusterName>> reconcilers) {
+        return Controller.of(name, Concurrency.PER_KEY, MemberCluster::key, reconcilers);
+    }
+
+    private Controller<CopyKey> ofCopies(
+            String name, Function<Term, Reconciler<CopyKey>> reconcilers) {
+        return Controller.of(
+                        name,
+                        Concurrency.shared(options.maxConcurrentWrites()),
+                        CopyKey::object,
+                        reconcilers)
+                .partitionedBy(CopyKey::member);
+    }
+
+    private synchronized LeaderContext contextOf(Term term) {
+        contexts.headMap(term).clear();
+        return contexts.computeIfAbsent(
+                term,
+                _ ->
+                        new LeaderContext(
+                                store,
+                                events,
+                                new FederationFeed(),
+                                new MemberStatusCache(),
+                                new MemberStatusCache(),
+                                federation,
+                                options,
+                                clock));
+    }
+
+    private synchronized void forgetEndedTerms() {
+        contexts.keySet().retainAll(leadership.leaderTerm().stream().toList());
+    }
+
+    /** Returns the controllers that publish the members' profiles and renew their tokens. */
+    public List<Controller<ResourceKey>> controllers() {
+        return List.of(
+                ClusterProfilePublisher.of(store, events, options, clock),
+                TokenRenewal.of(store, connections, events, clock));
+    }
+
+    /** Returns the port through which other modules read and write objects in member clusters. */
+    public MemberPort port() {
+        return connections;
+    }
+
+    /** Returns the means to reach a member for a user's request. This works on followers too. */
+    public MemberLink link(ClusterName member) {
+        MemberConnection connection = connections.connection(member);
+        return new MemberLink(connections.streamingClient(member), connection, federation);
+    }
+
+    /** Returns the workloads of the members that are Ready; empty on a follower. */
+    public Map<ClusterName, MemberWorkloads> workloads() {
+        Map<ClusterName, MemberWorkloads> workloads = new HashMap<>();
+        sessions.forEach((name, session) ->
+                session.observer().workloads().ifPresent(found -> workloads.put(name, found)));
+        return workloads;
+    }
+
+    /** Returns the tunnels of members in pull mode. */
+    public AgentTunnels tunnels() {
+        return tunnels;
+    }
+
+    /**
+     * Follows the store on every node, for the connections and the deletions that a new leader must
+     * know.
+     */
+    private void followStore() {
+        try {
+            while (true) {
+                var listener = new StoreListener();
+                try (var _ = store.watch(List.of(), Namespace.NONE, store.revision(), listener)) {
+                    while (!listener.isClosed) {
+                        refresh();
+                        refreshSignal.await(options.resyncInterval());
+                    }
+                } catch (StoreException e) {
+                    LOG.warn(
+                            "event=members-not-refreshed reason={} message=\"{}\"",
+                            e.reason(),
+                            e.getMessage());
+                    Thread.sleep(options.initialBackoff());
+                }
+            }
+        } catch (InterruptedException e) {
+            LOG.debug("event=members-stopped");
+        }
+    }
+
+    private final class StoreListener implements WatchListener {
+        volatile boolean isClosed;
+
+        @Override
+        public void onEvents(List<WatchEvent> changes) {
+            for (WatchEvent event : changes) {
+                deletions.onStoreEvent(event, key -> store.get(key, ReadConsistency.LOCAL));
+                if (connections.isAffectedBy(event)) {
+                    refreshSignal.raise();
+                }
+            }
+        }
+
+        @Override
+        public void onClosed(StoreException reason) {
+            isClosed = true;
+            refreshSignal.raise();
+        }
+    }
+
+    private void refresh() {
+        try {
+            connections.refresh();
+        } catch (StoreException e) {
+            LOG.warn(
+                    "event=members-not-refreshed reason={} message=\"{}\"",
+                    e.reason(),
+                    e.getMessage());
+        } catch (RuntimeException | StackOverflowError e) {
+            LOG.error("event=members-not-refreshed", e);
+        }
+    }
+
+    @Override
+    public void close() {
+        controllers.close();
+        refreshing.interrupt();
+        try {
+            if (!refreshing.join(CLOSE_TIMEOUT)) {
+                LOG.warn("event=members-stop-slow loop={}", refreshing.getName());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+
+        connections.close();
+        clients.close();
+    }
+}

@@ -1,0 +1,137 @@
+package dev.portolan.propagation.runtime;
+
+import dev.portolan.controller.Listeners;
+import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.control.EventSink;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore.Subscription;
+import dev.portolan.propagation.apply.CopyKey;
+import dev.portolan.propagation.desired.FederationChange;
+import dev.portolan.propagation.desired.FederationSnapshot;
+import dev.portolan.propagation.observe.LeaderContext;
+import dev.portolan.propagation.observe.MemberObserver;
+import dev.portolan.propagation.observe.MemberView;
+import dev.portolan.propagation.observe.WorkloadReport;
+import dev.portolan.propagation.report.AppliedTypes;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Updates one member's view from its informer caches, and reports the pods that it has begun to
+ * refuse.
+ *
+ * @param sessions a live view of the running sessions
+ * @param cacheChanges announces each member whose caches have changed
+ */
+record ObservationReconciler(
+        LeaderContext leader,
+        Map<ClusterName, MemberSession> sessions,
+        Listeners<ClusterName> cacheChanges)
+        implements Reconciler<ClusterName> {
+    private static final Logger LOG = LoggerFactory.getLogger(ObservationReconciler.class);
+    private static final Duration SYNC_POLL_INTERVAL = Duration.ofMillis(200);
+
+    @Override
+    public List<Subscription> subscribe(Consumer<ClusterName> enqueue) {
+        return List.of(
+                cacheChanges.add(enqueue),
+                leader.feed().subscribe(change -> affectedBy(change).forEach(enqueue)));
+    }
+
+    private Collection<ClusterName> affectedBy(FederationChange change) {
+        List<ResourceKey> reread =
+                change.desired().stream()
+                        .filter(key ->
+                                !fieldsOf(key, change.before())
+                                        .equals(fieldsOf(key, change.after())))
+                        .toList();
+        if (change.isFirst()
+                || !change.before().services().exports().equals(change.after().services().exports())
+                || (!reread.isEmpty()
+                        && !change.before()
+                                .intents()
+                                .types()
+                                .equals(change.after().intents().types()))) {
+            return sessions.keySet();
+        }
+        Set<ClusterName> members = new HashSet<>(change.members());
+        if (!reread.isEmpty()) {
+            sessions.forEach((name, session) -> {
+                Map<ResourceKey, WorkloadReport> reports = leader.views().view(name).workloads();
+                if (reread.stream()
+                        .anyMatch(key -> reports.containsKey(key) || session.observer().has(key))) {
+                    members.add(name);
+                }
+            });
+        }
+        return members;
+    }
+
+    /** Returns all of a desired object that an observation reads. */
+    private static Optional<List<Object>> fieldsOf(ResourceKey key, FederationSnapshot snapshot) {
+        return snapshot.desired(key)
+                .map(desired -> List.of(desired.interpreter(), desired.isStagedWorkload()));
+    }
+
+    @Override
+    public ReconcileResult reconcile(ClusterName name) {
+        MemberSession session = sessions.get(name);
+        FederationSnapshot snapshot = leader.feed().current().orElse(null);
+        if (session == null || snapshot == null) {
+            return ReconcileResult.DONE;
+        }
+        Optional<MemberCluster> member =
+                snapshot.members().find(name).map(FederationSnapshot.Member::cluster);
+        MemberView before = leader.views().view(name);
+        if (!session.observer()
+                .observe(
+                        new MemberObserver.Context(
+                                snapshot.intents(),
+                                snapshot.services().exports(),
+                                member.flatMap(found -> found.spec().gateway()),
+                                member.map(found -> AppliedTypes.read(found.status()))
+                                        .orElse(Set.of())))) {
+            return ReconcileResult.after(SYNC_POLL_INTERVAL);
+        }
+        MemberView after = leader.views().view(name);
+        for (ResourceKey key : PersistentMap.changedKeys(before.workloads(), after.workloads())) {
+            if (refusalOf(key, before).isEmpty() && snapshot.desired(key).isPresent()) {
+                refusalOf(key, after)
+                        .ifPresent(refusal ->
+                                reportRefusal(new CopyKey(name, key), refusal.message()));
+            }
+        }
+        return ReconcileResult.after(leader.options().resyncInterval());
+    }
+
+    private static Optional<WorkloadReport.Refused> refusalOf(ResourceKey key, MemberView view) {
+        return Optional.ofNullable(view.workloads().get(key)).flatMap(WorkloadReport::refused);
+    }
+
+    private void reportRefusal(CopyKey copy, String message) {
+        LOG.warn(
+                "event=pods-refused member={} object=\"{}\" message=\"{}\"",
+                copy.member(),
+                copy.object(),
+                message);
+        leader.recordOnCopy(
+                copy,
+                EventSink.Severity.Warning,
+                "PodsRefused",
+                copy.member() + " refuses its pods: " + message);
+    }
+}

@@ -1,0 +1,110 @@
+package dev.portolan.propagation.staging;
+
+import com.google.common.collect.Maps;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.policy.RolloutRule;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.rollout.Rollout;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A workload whose changes reach its members in waves.
+ *
+ * @param rule empty while the scheduler has yet to follow a change of policy; the members keep
+ *     their versions meanwhile
+ * @param written the workload and its configuration as users have written them
+ * @param stored the Rollout object; empty until the controller has seen the workload
+ * @param versions the Rollout's versions whose snapshots exist, by number
+ */
+public record StagedWorkload(
+        Placement placement,
+        StoredObject template,
+        Optional<RolloutRule> rule,
+        VersionContent written,
+        Optional<StoredObject> stored,
+        Optional<Rollout> rollout,
+        Map<Integer, StoredVersion> versions) {
+
+    public StagedWorkload {
+        versions = Map.copyOf(versions);
+    }
+
+    public Optional<Rollout.Status> status() {
+        return rollout.map(Rollout::status);
+    }
+
+    /** Returns the replicas that the Placement gives each member. */
+    public Map<ClusterName, Integer> shares() {
+        return placement.spec().clusters().stream()
+                .collect(
+                        Collectors.toMap(
+                                ClusterReplicas::cluster, ClusterReplicas::replicas, Math::max));
+    }
+
+    public Optional<StoredVersion> stable() {
+        return status().flatMap(status -> version(status.stableVersion()));
+    }
+
+    public Optional<StoredVersion> target() {
+        return status().flatMap(status -> version(status.targetVersion()));
+    }
+
+    public Optional<StoredVersion> version(int number) {
+        return Optional.ofNullable(versions.get(number));
+    }
+
+    /** Returns true if users have made a change that is not yet the target version. */
+    public boolean isEdited() {
+        return target().filter(target -> written.includes(target.content())).isEmpty();
+    }
+
+    /** Returns a version's configuration, without what only the overrides of other members name. */
+    Map<ResourceKey, VersionContent.Part> configurationIn(
+            ClusterName member, VersionContent version) {
+        Set<ResourceKey> namedByOverrides = version.namedByOverrides();
+        return Maps.filterKeys(
+                version.configuration(),
+                key -> !namedByOverrides.contains(key) || needsIn(member, key));
+    }
+
+    /** Returns true if the Placement or a version has the object as a dependency in the member. */
+    private boolean needsIn(ClusterName member, ResourceKey key) {
+        return Stream.concat(
+                        placement.spec().dependencies().stream(),
+                        versions.values().stream()
+                                .flatMap(known -> known.version().dependencies().stream()))
+                .anyMatch(dependency ->
+                        dependency.clusters().contains(member)
+                                && dependency.key(placement.namespace()).equals(key));
+    }
+
+    /** Returns true after {@code kubectl rollout pause}. */
+    public boolean isPaused() {
+        return template.content().at("spec", "paused").asBoolean();
+    }
+
+    /** Returns the members of a failed wave, which clients are to avoid. */
+    public List<ClusterName> drainedMembers() {
+        return status().map(Rollout.Status::drained).orElse(List.of());
+    }
+
+    /** Returns the Services that select the pods of the newest or the stable version. */
+    public Stream<ResourceKey> services() {
+        return Stream.concat(
+                        placement.spec().dependencies().stream(),
+                        stable().stream().flatMap(good -> good.version().dependencies().stream()))
+                .map(dependency -> dependency.key(placement.namespace()))
+                .filter(key -> key.type().equals(ResourceType.SERVICES));
+    }
+}

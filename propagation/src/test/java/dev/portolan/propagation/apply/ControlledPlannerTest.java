@@ -1,0 +1,378 @@
+package dev.portolan.propagation.apply;
+
+import static dev.portolan.members.MemberTestManifests.FEDERATION;
+import static dev.portolan.members.MemberTestManifests.configMap;
+import static dev.portolan.members.MemberTestManifests.deployment;
+import static dev.portolan.members.MemberTestManifests.json;
+import static dev.portolan.members.MemberTestManifests.statefulSet;
+import static dev.portolan.members.MemberTestManifests.stored;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.cluster.AdoptionScope;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.model.volume.GateContainer;
+import dev.portolan.propagation.desired.FederationIndex;
+import dev.portolan.propagation.desired.FederationSnapshot;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Tests the controls from stored objects to the plan for the member {@code fra}. */
+class ControlledPlannerTest extends ApplyPlannerFixture {
+    private static final ResourceKey POLICY = key(ResourceType.PLACEMENT_POLICIES, "all");
+    private static final ResourceKey DB = key(ResourceType.STATEFUL_SETS, "db");
+    private static final String KEEP = "{'onDelete': 'Keep'}";
+
+    private final Map<ResourceKey, StoredObject> objects = new TreeMap<>();
+    private final Set<ResourceKey> protectedWorkloads = new HashSet<>();
+    private KeptDeletions deletions = new KeptDeletions();
+    private FederationIndex index = new FederationIndex();
+    private long revision;
+
+    @BeforeEach
+    void propagate() {
+        policy("{}");
+        put(ResourceType.CONFIG_MAPS, configMap("settings"));
+        put(ResourceType.DEPLOYMENTS, deployment("web", 1));
+        placement("Deployment", "web", FRA);
+        settle();
+    }
+
+    @Test
+    void aNewLeaderReleasesKeptCopiesFromTheirMarksAlone() {
+        policy(KEEP);
+        settle();
+
+        objects.clear();
+        deletions = new KeptDeletions();
+        index = new FederationIndex();
+
+        assertThat(writes()).isEqualTo(Map.of(WEB, "RELEASE", SETTINGS, "RELEASE"));
+    }
+
+    @Test
+    void copiesAreKeptIfTheDeletionComesBeforeTheirMarks() {
+        annotate(WEB, "on-delete", "Keep");
+        delete(WEB);
+        assertThat(writes()).containsEntry(WEB, "RELEASE");
+
+        delete(key(ResourceType.PLACEMENTS, "web-deployment"));
+        assertThat(writes()).isEqualTo(Map.of(WEB, "RELEASE", SETTINGS, "RELEASE"));
+    }
+
+    @Test
+    void deletingASuspendedPolicyDoesNotWriteWhatItHeldBack() {
+        policy("{'suspend': true, 'onDelete': 'Keep'}");
+        settle();
+        put(
+                ResourceType.DEPLOYMENTS,
+                deployment("web", 1).edit(root -> root.withObject("/spec").put("paused", true)));
+        put(ResourceType.STATEFUL_SETS, statefulSet("db"));
+        placement("StatefulSet", "db", FRA);
+
+        delete(POLICY);
+
+        assertThat(writes()).isEqualTo(Map.of(SETTINGS, "MARK"));
+        delete(key(ResourceType.PLACEMENTS, "web-deployment"));
+        delete(key(ResourceType.PLACEMENTS, "db-statefulset"));
+        assertThat(writes()).isEqualTo(Map.of(WEB, "RELEASE", SETTINGS, "RELEASE"));
+    }
+
+    @Test
+    void deletingAPolicyDoesNotResetTheFieldsThatItIgnored() {
+        policy("{'drift': {'ignore': ['/spec/replicas']}}");
+        liveObjects.compute(
+                WEB, (_, copy) -> copy.edit(root -> root.withObject("/spec").put("replicas", 7)));
+
+        delete(POLICY);
+
+        assertThat(writes()).isEmpty();
+    }
+
+    @Test
+    void aMoveDeletesKeptCopies() {
+        policy(KEEP);
+        settle();
+
+        placement("Deployment", "web", LON);
+
+        assertThat(writes()).isEqualTo(Map.of(WEB, "DELETE", SETTINGS, "DELETE"));
+    }
+
+    @Test
+    void theAnnotationOverridesThePolicyAndRemovesTheMarks() {
+        policy(KEEP);
+        settle();
+
+        annotate(WEB, "on-delete", "Delete");
+        settle();
+        objects.clear();
+
+        assertThat(writes()).isEqualTo(Map.of(WEB, "DELETE", SETTINGS, "DELETE"));
+    }
+
+    @Test
+    void aSharedDependencyOutlivesItsLastManagedUser() {
+        put(ResourceType.STATEFUL_SETS, statefulSet("db"));
+        placement("StatefulSet", "db", FRA);
+        annotate(WEB, "on-delete", "Keep");
+        settle();
+        objects.keySet().removeIf(key -> key.name().startsWith("web"));
+        settle();
+
+        placement("StatefulSet", "db", LON);
+
+        assertThat(writes()).isEqualTo(Map.of(DB, "DELETE", SETTINGS, "RELEASE"));
+    }
+
+    @Test
+    void aDependencyOfAnOlderVersionKeepsItsMark() {
+        put(ResourceType.STATEFUL_SETS, statefulSet("db"));
+        placement("StatefulSet", "db", FRA);
+        annotate(WEB, "on-delete", "Keep");
+        settle();
+
+        ResourceKey placement = key(ResourceType.PLACEMENTS, "web-deployment");
+        put(
+                placement.type(),
+                objects.get(placement)
+                        .content()
+                        .edit(root -> root.withObject("/spec").remove("dependencies")));
+
+        assertThat(writes()).isEmpty();
+    }
+
+    @Test
+    void theMarkOfAMuchUsedDependencyStaysShort() {
+        policy(KEEP);
+        for (int i = 0; i < 10 * KeepMark.MAX_OWNERS; i++) {
+            put(ResourceType.DEPLOYMENTS, deployment("web" + i, 1));
+            placement("Deployment", "web" + i, FRA);
+        }
+        settle();
+        assertThat(KeepMark.of(liveObjects.get(SETTINGS))).isEqualTo("*");
+
+        objects.keySet().removeIf(key -> !key.equals(SETTINGS));
+
+        assertThat(writes()).containsEntry(SETTINGS, "RELEASE");
+    }
+
+    @Test
+    void aSuspendedWorkloadHoldsItsDependenciesEvenOnceItsTemplateDropsThem() {
+        annotate(WEB, "suspend", "true");
+        put(ResourceType.CONFIG_MAPS, configMap("settings").edit(root -> root.remove("data")));
+        assertThat(writes()).isEmpty();
+
+        ResourceKey placement = key(ResourceType.PLACEMENTS, "web-deployment");
+        put(
+                placement.type(),
+                objects.get(placement)
+                        .content()
+                        .edit(root -> root.withObject("/spec").remove("dependencies")));
+        assertThat(writes()).isEmpty();
+
+        annotate(WEB, "suspend", "false");
+        assertThat(writes()).isEqualTo(Map.of(SETTINGS, "DELETE"));
+    }
+
+    @Test
+    void aSuspendedMemberGetsOnlyDerivedObjectsAndMarks() {
+        suspend(FRA);
+        ResourceKey imported = key(ResourceType.CONFIG_MAPS, "derived");
+        derived.put(imported, ManagedMetadata.stamp(configMap("derived"), FEDERATION));
+        put(
+                ResourceType.DEPLOYMENTS,
+                deployment("web", 1).edit(root -> root.withObject("/spec").put("paused", true)));
+        assertThat(writes()).isEqualTo(Map.of(imported, "APPLY"));
+
+        derived.clear();
+        policy(KEEP);
+        assertThat(writes()).isEqualTo(Map.of(WEB, "MARK", SETTINGS, "MARK"));
+    }
+
+    @Test
+    void aWorkloadWithVolumesDoesNotStopWhileItsTargetIsSuspended() {
+        put(ResourceType.STATEFUL_SETS, statefulSet("db"));
+        placement("StatefulSet", "db", FRA);
+        settle();
+
+        placement("StatefulSet", "db", LON);
+        assertThat(writes()).isEqualTo(Map.of(DB, "DELETE"));
+        suspend(LON);
+        assertThat(writes()).isEmpty();
+    }
+
+    @Test
+    void fencingAndFailoverIgnoreEverySuspension() {
+        put(ResourceType.STATEFUL_SETS, statefulSet("db"));
+        placement("StatefulSet", "db", FRA);
+        protectedWorkloads.add(DB);
+        liveObjects.clear();
+        suspend(FRA);
+        policy("{'suspend': true, 'drift': {'mode': 'Report', 'ignore': ['/spec']}}");
+        assertThat(writes()).isEqualTo(Map.of(DB, "APPLY", SETTINGS, "APPLY"));
+        settle();
+
+        liveObjects.compute(DB, (_, copy) -> GateContainer.addTo(copy, "forged"));
+        assertThat(revisedPlan().applies())
+                .singleElement()
+                .satisfies(repair ->
+                        assertThat(repair.body().node().findValuesAsText("image"))
+                                .containsExactly("gate:1"));
+
+        placement("StatefulSet", "db", LON);
+        assertThat(writes()).isEqualTo(Map.of(DB, "DELETE"));
+    }
+
+    @Test
+    void anIgnoredFieldIsNotRepairedAndSurvivesTheRepairOfAnother() {
+        policy("{'drift': {'ignore': ['/spec/replicas']}}");
+        liveObjects.compute(
+                WEB, (_, copy) -> copy.edit(root -> root.withObject("/spec").put("replicas", 7)));
+        assertThat(writes()).isEmpty();
+
+        liveObjects.compute(
+                WEB, (_, copy) -> copy.edit(root -> root.withObject("/spec").remove("template")));
+        CopyPlan.Apply repair = revisedPlan().applies().getFirst();
+        Document scaledMeanwhile =
+                liveObjects.get(WEB).edit(root -> root.withObject("/spec").put("replicas", 9));
+        assertThat(
+                        new ApplyGuard(repair, AdoptionScope.NONE)
+                                .retainMemberFields(repair.body(), scaledMeanwhile)
+                                .text("spec", "replicas"))
+                .isEqualTo("9");
+    }
+
+    private Map<ResourceKey, String> writes() {
+        ApplyPlan plan = revisedPlan();
+        Map<ResourceKey, String> writes = new HashMap<>();
+        plan.applies().forEach(apply -> writes.put(apply.key(), apply.verb().name()));
+        plan.deletes().forEach(key -> writes.put(key, "DELETE"));
+        return writes;
+    }
+
+    private ApplyPlan revisedPlan() {
+        FederationSnapshot snapshot =
+                index.update(PersistentMap.copyOf(objects), deletions.objects());
+        Map<ResourceKey, DesiredObject> byKey = new HashMap<>(snapshot.intents().byKey());
+        protectedWorkloads.forEach(
+                key -> byKey.compute(key, (_, desired) -> desired.withProtection(true, Map.of())));
+        var context =
+                new ApplyContext(
+                        MemberCluster.read(
+                                json(
+                                        "{'metadata': {'name': 'fra'}, 'spec': {'endpoint':"
+                                                + " 'https://a', 'volumeGateImage': 'gate:1'}}")),
+                        TestDesiredStates.of(
+                                byKey.values(), snapshot.objects()::find, NamespaceHolds.NONE),
+                        derived,
+                        liveObjects,
+                        replicaCounts,
+                        new MemberFacts(
+                                snapshot.intents().types(), Map.of(), Map.of(), Map.of(), Map.of()),
+                        AdoptionScope.NONE,
+                        snapshot.controls());
+        return ApplyPlan.underControls(context);
+    }
+
+    /** Carries out the plan, after which nothing may be left to write. */
+    private void settle() {
+        for (CopyPlan.Apply apply : revisedPlan().applies()) {
+            liveObjects.compute(
+                    apply.key(),
+                    (_, copy) ->
+                            switch (apply.verb()) {
+                                case APPLY -> apply.body();
+                                case RELEASE -> null;
+                                case MARK ->
+                                        copy.edit(root ->
+                                                root.withObject("/metadata/annotations")
+                                                        .setAll(
+                                                                (ObjectNode)
+                                                                        apply.body()
+                                                                                .at(
+                                                                                        "metadata",
+                                                                                        "annotations")));
+                            });
+        }
+        assertThat(writes()).isEmpty();
+    }
+
+    private void policy(String propagation) {
+        put(
+                POLICY.type(),
+                json(
+                        """
+                        {'metadata': {'namespace': 'shop', 'name': 'all'},
+                         'spec': {'resourceSelectors': [{'apiVersion': 'apps/v1', 'kind': 'Deployment'}], 'propagation': %s}}
+                        """
+                                .formatted(propagation)));
+    }
+
+    private void placement(String kind, String name, ClusterName member) {
+        put(
+                ResourceType.PLACEMENTS,
+                json(
+                        """
+                        {'metadata': {'namespace': 'shop', 'name': '%s-%s'},
+                         'spec': {'workload': {'apiVersion': 'apps/v1', 'kind': '%s', 'name': '%1$s'},
+                                  'policy': 'PlacementPolicy shop/all', 'replicas': 1,
+                                  'clusters': [{'cluster': '%s', 'replicas': 1}],
+                                  'dependencies': [{'plural': 'configmaps', 'name': 'settings'}]}}
+                        """
+                                .formatted(name, kind.toLowerCase(Locale.ROOT), kind, member)));
+    }
+
+    private void suspend(ClusterName member) {
+        put(
+                ResourceType.MEMBER_CLUSTERS,
+                json(
+                        "{'metadata': {'name': '%s'}, 'spec': {'endpoint': 'https://a', 'suspend': true}}"
+                                .formatted(member)));
+    }
+
+    private void annotate(ResourceKey key, String name, String value) {
+        put(
+                key.type(),
+                objects.get(key)
+                        .content()
+                        .edit(root ->
+                                root.withObject("/metadata/annotations")
+                                        .put("portolan.dev/" + name, value)));
+    }
+
+    private void put(ResourceType type, Document content) {
+        StoredObject object = stored(type, content, ++revision);
+        objects.put(object.key(), object);
+    }
+
+    private void delete(ResourceKey key) {
+        deletions.onStoreEvent(
+                new WatchEvent(
+                        WatchEvent.Type.DELETED,
+                        new Revision(++revision),
+                        objects.remove(key),
+                        Optional.empty()),
+                other -> Optional.ofNullable(objects.get(other)));
+    }
+}

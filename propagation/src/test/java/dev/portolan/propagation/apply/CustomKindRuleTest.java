@@ -1,0 +1,149 @@
+package dev.portolan.propagation.apply;
+
+import static dev.portolan.members.MemberTestManifests.json;
+import static dev.portolan.members.MemberTestManifests.stored;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.members.connect.RemediationHints;
+import dev.portolan.model.cluster.AdoptionScope;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+class CustomKindRuleTest {
+    private static final ResourceType PROXIES = new ResourceType("example.com", "proxies");
+    private static final StoredObject DEFINITION =
+            stored(
+                    ResourceType.CUSTOM_RESOURCE_DEFINITIONS,
+                    json(
+                            """
+                            {'kind': 'CustomResourceDefinition', 'metadata': {'name': 'proxies.example.com'},
+                             'spec': {'group': 'example.com', 'names': {'kind': 'Proxy', 'plural': 'proxies'}}}
+                            """),
+                    3);
+    private static final StoredObject EDGE =
+            stored(
+                    PROXIES,
+                    json(
+                            """
+                            {'apiVersion': 'example.com/v1', 'kind': 'Proxy',
+                             'metadata': {'namespace': 'shop', 'name': 'edge'}, 'spec': {'size': 6}}
+                            """),
+                    5);
+    private static final StoredObject INTERPRETER =
+            stored(
+                    ResourceType.RESOURCE_INTERPRETERS,
+                    json(
+                            "{'metadata': {'name': 'proxies.example.com'}, 'spec': {'replicasPath':"
+                                    + " '.spec.size'}}"),
+                    4);
+
+    private final Map<ResourceKey, Document> live = new HashMap<>();
+    private final Map<ResourceType, String> unwatchable = new HashMap<>();
+    private List<Placement> placements = List.of(placement(2, 1));
+
+    @Test
+    void theDefinitionGoesFirstToAMemberThatLacksTheKind() {
+        unwatchable.put(PROXIES, RemediationHints.notServed(PROXIES.toString()));
+        assertThat(plan().applies())
+                .map(CopyPlan.Apply::key)
+                .containsExactly(DEFINITION.key(), EDGE.key());
+        assertThat(CustomKindRule.obstacle(PROXIES, context(), _ -> Optional.empty()))
+                .contains(
+                        "fra: waits until the CustomResourceDefinition proxies.example.com is"
+                                + " established");
+    }
+
+    @Test
+    void aRefusedDefinitionNamesTheRoleThatAllowsOnlyThisKind() {
+        unwatchable.put(PROXIES, RemediationHints.notServed(PROXIES.toString()));
+        String refusal = RemediationHints.withHint(403, "User \"portolan\" cannot patch");
+        assertThat(
+                        CustomKindRule.obstacle(
+                                        PROXIES,
+                                        context(),
+                                        key ->
+                                                Optional.of(refusal)
+                                                        .filter(_ -> key.equals(DEFINITION.key())))
+                                .orElseThrow())
+                .contains(
+                        "cannot patch",
+                        "\"resources\":[\"proxies\"]",
+                        "\"resourceNames\":[\"proxies.example.com\"]");
+    }
+
+    @Test
+    void aDefinitionThatTheMemberHasIsLeftAlone() {
+        assertThat(plan().applies()).map(CopyPlan.Apply::key).containsExactly(EDGE.key());
+    }
+
+    @Test
+    void aDefinitionOutlivesItsObjects() {
+        unwatchable.put(PROXIES, RemediationHints.notServed(PROXIES.toString()));
+        plan().applies().forEach(apply -> live.put(apply.key(), apply.body()));
+        placements = List.of();
+        assertThat(plan().deletes()).containsExactly(EDGE.key());
+    }
+
+    @Test
+    void theShareIsWrittenOnlyOnceTheSchedulerKnowsTheInterpreter() {
+        assertThat(plan().applies().getFirst().body().text("spec", "size")).isEqualTo("2");
+        placements = List.of(placement(0, 0));
+        assertThat(plan().applies().getFirst().body().text("spec", "size")).isEqualTo("6");
+    }
+
+    private ApplyPlan plan() {
+        return ApplyPlan.of(context(), Map.of());
+    }
+
+    private ApplyContext context() {
+        Function<ResourceKey, Optional<StoredObject>> objects =
+                key ->
+                        Stream.of(DEFINITION, EDGE, INTERPRETER)
+                                .filter(object -> object.key().equals(key))
+                                .findFirst();
+        DesiredState desired =
+                TestDesiredStates.of(
+                        TestDesiredStates.build(
+                                        new DesiredObjectBuilder(objects),
+                                        placements,
+                                        DEFINITION.content())
+                                .values(),
+                        objects,
+                        NamespaceHolds.NONE);
+        return new ApplyContext(
+                aCluster("fra").build(),
+                desired,
+                Map.of(),
+                live,
+                Map.of(),
+                new MemberFacts(desired.types(), unwatchable, Map.of(), Map.of(), Map.of()),
+                AdoptionScope.NONE,
+                PropagationControls.NONE);
+    }
+
+    private static Placement placement(int share, int podsPerReplica) {
+        return Placement.read(
+                json(
+                        """
+                        {'metadata': {'namespace': 'shop', 'name': 'edge-proxy'},
+                         'spec': {'workload': {'apiVersion': 'example.com/v1', 'kind': 'Proxy', 'name': 'edge'},
+                                  'policy': 'shop/proxies', 'replicas': %1$d, 'request': {'pods': '%2$d'},
+                                  'clusters': [{'cluster': 'fra', 'replicas': %1$d}]}}
+                        """
+                                .formatted(share, podsPerReplica)));
+    }
+}

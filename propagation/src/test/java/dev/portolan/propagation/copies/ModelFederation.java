@@ -1,0 +1,241 @@
+package dev.portolan.propagation.copies;
+
+import static dev.portolan.members.MemberTestManifests.FEDERATION;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+
+import dev.portolan.controller.Controller;
+import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
+import dev.portolan.controller.VirtualTimeDriver;
+import dev.portolan.members.MembersOptions;
+import dev.portolan.members.connect.ApiCatalog;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.control.EventSink;
+import dev.portolan.model.control.SkippedObjectReporter;
+import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.propagation.apply.ApplyContext;
+import dev.portolan.propagation.apply.ApplyPlan;
+import dev.portolan.propagation.apply.ApplyStateMachine;
+import dev.portolan.propagation.apply.CopyKey;
+import dev.portolan.propagation.apply.CopyPlan;
+import dev.portolan.propagation.apply.CopyWriter;
+import dev.portolan.propagation.apply.KeptDeletions;
+import dev.portolan.propagation.desired.FederationFeed;
+import dev.portolan.propagation.desired.FederationSnapshot;
+import dev.portolan.propagation.observe.LeaderContext;
+import dev.portolan.propagation.observe.MemberStatusCache;
+import dev.portolan.propagation.observe.MemberView;
+import dev.portolan.propagation.observe.ModelMember;
+import dev.portolan.propagation.report.MemberStatusReporter;
+import dev.portolan.propagation.report.ServiceReporter;
+import dev.portolan.propagation.report.TemplateStatusReporter;
+import dev.portolan.propagation.rollout.RolloutController;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The leader's controllers of members in virtual time, over {@link ModelMember}s. A new instance is
+ * a new leader.
+ */
+final class ModelFederation implements CopyWriter {
+    /** The writes to members, and the number of reconciliations by controller. */
+    final List<String> writes = new ArrayList<>();
+
+    final Multiset<String> reconciliations = HashMultiset.create();
+    final LeaderContext leader;
+
+    /** Whether a member's watch shows a write only at the next {@link #advance}. */
+    boolean watchesLag;
+
+    private final Map<ClusterName, ModelMember> members;
+    private final VirtualTimeDriver driver;
+    private final Instant start;
+
+    ModelFederation(
+            ResourceStore store,
+            Map<ClusterName, ModelMember> members,
+            KeptDeletions deletions,
+            Instant start) {
+        this.members = members;
+        this.start = start;
+        EventSink events =
+                (object, _, reason, message) ->
+                        assertThat(reason)
+                                .as("%s: %s", object.key(), message)
+                                .isNotEqualTo(SkippedObjectReporter.REASON);
+        leader =
+                new LeaderContext(
+                        store,
+                        events,
+                        new FederationFeed(),
+                        new MemberStatusCache(),
+                        new MemberStatusCache(),
+                        FEDERATION,
+                        MembersOptions.DEFAULTS,
+                        this::now);
+        driver =
+                new VirtualTimeDriver(
+                        store,
+                        new Term(1),
+                        events,
+                        List.of(
+                                FederationFeed.controller(_ -> leader.feed(), deletions),
+                                counted(
+                                        "derived",
+                                        MemberCluster::key,
+                                        new DerivedObjectsReconciler(
+                                                leader, _ -> ApiCatalog.EMPTY)),
+                                counted(
+                                        "copies",
+                                        CopyKey::object,
+                                        new CopyReconciler(leader, this, _ -> () -> {})),
+                                counted(
+                                        "member-status",
+                                        MemberCluster::key,
+                                        new MemberStatusReporter(leader)),
+                                counted(
+                                        "template-status",
+                                        key -> key,
+                                        new TemplateStatusReporter(leader)),
+                                counted("member-services", key -> key, new ServiceReporter(leader)),
+                                counted(
+                                        "rollouts",
+                                        key -> key,
+                                        new RolloutController(leader, store))));
+    }
+
+    private <K> Controller<K> counted(
+            String name, Function<K, ResourceKey> subject, Reconciler<K> reconciler) {
+        return Controller.of(
+                name,
+                Controller.Concurrency.PER_NAMESPACE,
+                subject,
+                _ ->
+                        new Reconciler<K>() {
+                            @Override
+                            public List<ResourceType> types() {
+                                return reconciler.types();
+                            }
+
+                            @Override
+                            public void observe(WatchEvent event, Consumer<K> enqueue) {
+                                reconciler.observe(event, enqueue);
+                            }
+
+                            @Override
+                            public List<ResourceStore.Subscription> subscribe(Consumer<K> enqueue) {
+                                return reconciler.subscribe(enqueue);
+                            }
+
+                            @Override
+                            public ReconcileResult reconcile(K key) throws InterruptedException {
+                                reconciliations.add(name);
+                                try {
+                                    return reconciler.reconcile(key);
+                                } catch (RuntimeException e) {
+                                    throw new AssertionError(name + " failed for " + key, e);
+                                }
+                            }
+                        });
+    }
+
+    Instant now() {
+        return driver == null ? start : start.plus(driver.elapsed());
+    }
+
+    FederationSnapshot snapshot() {
+        return leader.feed().current().orElseThrow();
+    }
+
+    /** Lets time pass, and observes the members until that changes nothing. */
+    void advance(Duration duration) {
+        driver.advance(duration);
+        Map<ClusterName, MemberView> before;
+        do {
+            before = leader.views().all();
+            members.values().forEach(member -> member.observe(snapshot(), leader.views()));
+            driver.advance(Duration.ofMillis(300));
+        } while (!before.equals(leader.views().all()));
+    }
+
+    ApplyContext contextOf(ClusterName name) {
+        MemberView view = leader.views().view(name);
+        FederationSnapshot.Member member = snapshot().members().get(name);
+        return new ApplyContext(
+                member.cluster(),
+                snapshot().intents(),
+                view.derivedObjects().orElseThrow(),
+                view.managedObjects(),
+                leader.views().replicaCounts(),
+                view.facts(),
+                member.adoption(),
+                snapshot().controls());
+    }
+
+    @Override
+    public ApplyStateMachine.Result apply(CopyPlan.Apply apply, ApplyContext context) {
+        ModelMember member = members.get(context.member());
+        if (!watchesLag) {
+            assertThat(ApplyPlan.ofOracle(context).applies())
+                    .as("the oracle's applies in %s", context.member())
+                    .contains(apply);
+        }
+        ApplyStateMachine.Result result =
+                apply.verb() == CopyPlan.Verb.APPLY
+                        ? new ApplyStateMachine.Applied(
+                                apply, member.put(apply.key().type(), apply.body()))
+                        : new ApplyStateMachine.Patched(
+                                apply,
+                                member.edit(apply.key(), root -> merge(root, apply.body().node())));
+        return written(apply.verb() + " " + apply.key(), context, result);
+    }
+
+    private static void merge(ObjectNode target, JsonNode patch) {
+        patch.forEachEntry((field, value) -> {
+            if (value.isObject()) {
+                merge(target.withObjectProperty(field), value);
+            } else if (value.isNull()) {
+                target.remove(field);
+            } else {
+                target.set(field, value);
+            }
+        });
+    }
+
+    @Override
+    public ApplyStateMachine.Result delete(ResourceKey key, ApplyContext context) {
+        if (!watchesLag) {
+            assertThat(ApplyPlan.ofOracle(context).deletes())
+                    .as("the oracle's deletes in %s", context.member())
+                    .contains(key);
+        }
+        members.get(context.member()).delete(key);
+        return written("DELETE " + key, context, new ApplyStateMachine.Deleted());
+    }
+
+    private ApplyStateMachine.Result written(
+            String write, ApplyContext context, ApplyStateMachine.Result result) {
+        writes.add(context.member() + ": " + write);
+        if (!watchesLag) {
+            members.get(context.member()).observe(snapshot(), leader.views());
+        }
+        return result;
+    }
+}

@@ -1,0 +1,194 @@
+package dev.portolan.propagation.observe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+
+import dev.portolan.members.FederationUid;
+import dev.portolan.members.MembersOptions;
+import dev.portolan.members.connect.MemberClientFactory;
+import dev.portolan.members.connect.MemberConnection;
+import dev.portolan.members.connect.MemberCredentials;
+import dev.portolan.members.health.AgentHealth;
+import dev.portolan.members.health.MemberHealth;
+import dev.portolan.members.health.MemberProber;
+import dev.portolan.model.cluster.ClusterName;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Tests health probes against a stub server, with failures that a real API server cannot be made to
+ * produce.
+ */
+@Tag("slow")
+class MemberProberIT {
+    private static final ClusterName FRA = new ClusterName("fra");
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final int NO_RESPONSE = 0;
+
+    private record Reply(int code, String body) {}
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    401 | {'kind':'Status','message':'expired'} | CredentialsInvalid | expired
+                    403 | {'kind':'Status','message':'no way'}  | Forbidden          | no way
+                    429 | Too many requests                     | Throttled          | Too many
+                    500 | {'kind':'Status','message':'no etcd'} | ApiFailing         | no etcd
+                    503 | no healthy upstream                   | InvalidResponse    | upstream
+                    200 | <html>Welcome</html>                  | InvalidResponse    | Welcome
+                    404 | default backend                       | InvalidResponse    | backend
+                    0   | nothing                               | Unreachable        | fra
+                    """)
+    void failureMessageHasServerErrorAndRemedy(
+            int code, String body, String reason, String expectedText) throws Exception {
+        assertThat(probeUntil(_ -> new Reply(code, body), reason).message())
+                .contains(expectedText)
+                .containsPattern("; (check|run|grant|lower) ");
+    }
+
+    @Test
+    void failedAutoscalerListIsNotTreatedAsEmpty() throws Exception {
+        String groups = "{'groups': [{'versions': [{'groupVersion': 'autoscaling/v2'}]}]}";
+        String resources =
+                """
+                {'groupVersion': 'autoscaling/v2', 'resources': [
+                  {'name': 'horizontalpodautoscalers', 'kind': 'HorizontalPodAutoscaler'}]}
+                """;
+        String failure = "{'apiVersion': 'v1', 'kind': 'Status', 'code': 500, 'message': 'busy'}";
+        Map<String, Reply> replies =
+                Map.of(
+                        "/apis",
+                        new Reply(200, groups),
+                        "/apis/autoscaling/v2",
+                        new Reply(200, resources),
+                        "/apis/autoscaling/v2/horizontalpodautoscalers",
+                        new Reply(500, failure));
+        assertThat(
+                        probeUntil(
+                                        path -> replies.getOrDefault(path, emptyCluster(path)),
+                                        "ApiFailing")
+                                .message())
+                .contains("list horizontalpodautoscalers.autoscaling: busy");
+    }
+
+    @Test
+    void brokenAggregatedApiDoesNotAffectReadiness() throws Exception {
+        MemberHealth health =
+                probeUntil(
+                        path ->
+                                switch (path) {
+                                    case "/apis" ->
+                                            new Reply(
+                                                    200,
+                                                    "{'groups': [{'versions': [{'groupVersion':"
+                                                            + " 'metrics/v1'}]}]}");
+                                    case "/apis/metrics/v1" ->
+                                            new Reply(503, "service unavailable");
+                                    default -> emptyCluster(path);
+                                },
+                        "MemberAnswers");
+        assertThat(health.agent().reason()).isEqualTo(AgentHealth.Reason.NoAgent);
+    }
+
+    @Test
+    void reportsMissingListPermission() throws Exception {
+        MemberHealth health =
+                probeUntil(
+                        path ->
+                                switch (path) {
+                                    case "/api/v1" ->
+                                            new Reply(
+                                                    200,
+                                                    "{'groupVersion': 'v1', 'resources': [{'name':"
+                                                            + " 'pods', 'kind': 'Pod'}]}");
+                                    case "/api/v1/pods" ->
+                                            new Reply(
+                                                    403,
+                                                    "{'apiVersion': 'v1', 'kind': 'Status', 'code':"
+                                                            + " 403, 'message': 'not you'}");
+                                    default -> emptyCluster(path);
+                                },
+                        "Forbidden");
+        assertThat(health.message()).contains("list pods: not you");
+    }
+
+    private static Reply emptyCluster(String path) {
+        return path.contains("leases")
+                ? new Reply(404, "{'kind': 'Status'}")
+                : new Reply(200, "{}");
+    }
+
+    private static MemberHealth probeUntil(Function<String, Reply> replies, String reason)
+            throws IOException {
+        HttpServer server =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext(
+                "/", exchange -> send(exchange, replies.apply(exchange.getRequestURI().getPath())));
+        server.start();
+        var statusCache = new MemberStatusCache();
+        var credentials =
+                new MemberCredentials(Optional.empty(), Optional.of("token"), Optional.empty());
+        String endpoint = "http://127.0.0.1:" + server.getAddress().getPort();
+        InstantSource clock = InstantSource.system();
+        try (var clients = new MemberClientFactory(TIMEOUT);
+                var connection =
+                        new MemberConnection(FRA, clients.open(endpoint, credentials), TIMEOUT);
+                var observer =
+                        new MemberObserver(
+                                connection,
+                                statusCache,
+                                new FederationUid("f"),
+                                MembersOptions.DEMO,
+                                clock,
+                                (_, _) -> {},
+                                () -> {});
+                var prober =
+                        new MemberProber(
+                                connection,
+                                statusCache.cacheUsage(),
+                                observer,
+                                (member, _) -> member,
+                                MembersOptions.DEMO,
+                                clock,
+                                Optional::empty,
+                                (_, _, _) -> {},
+                                () -> {})) {
+            return await().atMost(Duration.ofSeconds(30))
+                    .until(
+                            () -> {
+                                var _ = prober.probeIfDue();
+                                return statusCache.view(FRA).health();
+                            },
+                            health -> health.reason().equals(reason));
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    private static void send(HttpExchange exchange, Reply reply) throws IOException {
+        if (reply.code() != NO_RESPONSE) {
+            byte[] body = reply.body().replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(reply.code(), body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        }
+    }
+}

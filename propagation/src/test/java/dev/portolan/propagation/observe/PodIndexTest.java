@@ -1,0 +1,50 @@
+package dev.portolan.propagation.observe;
+
+import static dev.portolan.members.MemberTestManifests.FEDERATION;
+import static dev.portolan.members.MemberTestManifests.json;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.members.informer.MemberSnapshot;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.Map;
+import java.util.Set;
+
+class PodIndexTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"shop", ""})
+    void anOperatorsPodBelongsToItsCustomObjectWhateverThePluralAndScope(String namespace) {
+        var goose =
+                new ResourceKey(
+                        new ResourceType("example.com", "geese"), Namespace.of(namespace), "greta");
+        var podKey = new ResourceKey(ResourceType.PODS, Namespace.of("shop"), "greta-0");
+        Document pod =
+                json(
+                        """
+                        {'metadata': {'namespace': 'shop', 'name': 'greta-0', 'ownerReferences': [
+                           {'apiVersion': 'example.com/v1', 'kind': 'Goose', 'name': 'greta', 'uid': 'u', 'controller': true}]},
+                         'spec': {'nodeName': 'node-1'}, 'status': {'phase': 'Running'}}
+                        """);
+        var snapshot =
+                new MemberSnapshot(
+                        Map.of(
+                                goose.type(),
+                                Map.of(goose, json("{'metadata': {'uid': 'u'}}")),
+                                ResourceType.PODS,
+                                Map.of(
+                                        podKey,
+                                        CachedFields.reduce(ResourceType.PODS, pod, FEDERATION)
+                                                .orElseThrow())),
+                        true);
+
+        assertThat(new PodIndex().update(snapshot, Set.of(podKey)).rootOwners())
+                .containsExactly(goose);
+    }
+}

@@ -1,0 +1,53 @@
+package dev.portolan.propagation.observe;
+
+import static dev.portolan.members.MemberTestManifests.json;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.model.resource.Document;
+
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Tests the probation period after an outage, when a member's API server may still show dead pods
+ * as ready. Only pods that have become ready since the outage count, so that a move does not stop
+ * working replicas elsewhere. An empty argument to {@code recordOutage} means that the earlier pods
+ * are unknown.
+ */
+class ReadinessProbationTest {
+    private final ReadinessProbation probation = new ReadinessProbation(Duration.ofSeconds(75));
+
+    @Test
+    void countsOnlyPodsThatBecameReadyAfterTheOutage() {
+        probation.recordOutage(Optional.of(List.of(pod("a", "old"), pod("b", "old"))));
+        probation.recordOutage(Optional.empty());
+        assertThat(readyLimitAt(0, pod("a", "old"), pod("b", "new"), pod("c", "new"))).isEqualTo(2);
+    }
+
+    @Test
+    void aNewLeaderDistrustsThePodsItFindsUntilProbationEnds() {
+        probation.recordOutage(Optional.empty());
+        assertThat(readyLimitAt(1000, pod("a", "old"))).isZero();
+        assertThat(readyLimitAt(1074, pod("a", "old"))).isZero();
+        assertThat(readyLimitAt(1075, pod("a", "old"))).isPositive();
+    }
+
+    private int readyLimitAt(int second, Document... pods) {
+        probation.recordObservation(List.of(pods), Instant.ofEpochSecond(second));
+        return probation.readyLimit(List.of(pods));
+    }
+
+    private static Document pod(String uid, String readySince) {
+        return json(
+                """
+                {'metadata': {'uid': '%s'}, 'status': {'conditions':
+                  [{'type': 'Ready', 'status': 'True', 'lastTransitionTime': '%s'}]}}
+                """
+                        .formatted(uid, readySince));
+    }
+}

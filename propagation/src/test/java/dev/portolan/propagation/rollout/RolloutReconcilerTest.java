@@ -1,0 +1,289 @@
+package dev.portolan.propagation.rollout;
+
+import static dev.portolan.propagation.rollout.StagedFederation.SETTINGS;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.model.control.SkippedObjectReporter;
+import dev.portolan.model.policy.PropagationAnnotations;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.rollout.Rollout;
+import dev.portolan.model.rollout.WaveStatus;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.List;
+import java.util.StringJoiner;
+
+/** Tests staged rollouts from the stored objects to the members' copies. */
+class RolloutReconcilerTest {
+    private final StagedFederation federation = new StagedFederation();
+
+    @BeforeEach
+    void deployWeb() {
+        deploy("web");
+    }
+
+    @AfterEach
+    void close() {
+        federation.close();
+    }
+
+    private void deploy(String name) {
+        federation.deployment(name, "app:1");
+        federation.place(name, 2, SETTINGS);
+        federation.settle();
+    }
+
+    @Test
+    void templateAndConfigurationEditedAMomentApartStayInTheCanary() {
+        federation.deployment("web", "app:2");
+        federation.applyCopies();
+        assertThat(federation.images("web")).containsOnly("app:1");
+        federation.settle();
+
+        federation.settings("green");
+        federation.changeLeader();
+        federation.applyCopies();
+        assertThat(federation.colours()).containsOnly("blue");
+        federation.settle();
+
+        assertThat(federation.status("web").targetVersion()).isEqualTo(3);
+        assertThat(federation.images("web")).containsExactly("app:2", "app:1");
+        assertThat(federation.colours()).containsExactly("green", "blue");
+    }
+
+    @Test
+    void replicasThatMustFailOverToTheCanaryNeverGetItsVersion() {
+        federation.deployment("web", "app:2");
+        federation.settle();
+
+        federation.move("web", 4, 0);
+        federation.applyCopies();
+        assertThat(federation.images("web")).containsExactly("app:1", "none");
+
+        federation.settle();
+        assertThat(federation.images("web")).containsExactly("app:1", "none");
+        assertThat(federation.status("web").phase()).isEqualTo(Rollout.Phase.RolledBack);
+    }
+
+    @Test
+    void anOverrideThatFailsForEveryVersionHoldsTheWaveAndDrainsNobody() {
+        String member =
+                "{'metadata': {'name': '%s', 'labels': {%s}}, 'spec': {'endpoint': 'https://a'}}";
+        federation.put(ResourceType.MEMBER_CLUSTERS, member.formatted("a", "'zone': 'z'"));
+        federation.policy(
+                "0s",
+                "{'name': 'zone', 'clusters': {'clusterNames': ['a']}, 'env': [{'name': 'Z',"
+                        + " 'valueExpression': 'member.labels.zone'}]}");
+        federation.settle();
+        federation.approve("web");
+
+        federation.put(ResourceType.MEMBER_CLUSTERS, member.formatted("a", ""));
+        federation.deployment("web", "app:2");
+        List.of(1, 1, 1, 600).forEach(federation::passAfter);
+
+        assertThat(federation.status("web").message())
+                .contains("waits for a: override \"zone\" fails");
+        assertThat(federation.status("web").drained()).isEmpty();
+    }
+
+    @Test
+    void sharedConfigurationReachesAMemberWithTheLastOfItsWorkloads() {
+        deploy("api");
+        federation.settings("green");
+        federation.settle();
+        assertThat(federation.colours()).containsExactly("green", "blue");
+
+        federation.approve("web");
+        assertThat(federation.colours()).containsExactly("green", "blue");
+        assertThat(federation.status("web").message()).contains("shares", "api");
+
+        federation.approve("api");
+        assertThat(federation.colours()).containsOnly("green");
+        assertThat(List.of(federation.status("web"), federation.status("api")))
+                .allMatch(status -> status.phase() == Rollout.Phase.Complete);
+    }
+
+    @Test
+    void failureOfOneWorkloadWithdrawsSharedConfigurationWithoutFailingTheOther() {
+        deploy("api");
+        federation.policy("1h", "");
+        federation.unavailable.add("api");
+        federation.settings("green");
+        federation.settle();
+
+        federation.passAfter(600);
+        federation.settle();
+        federation.passAfter(7200);
+
+        assertThat(federation.colours()).containsOnly("blue");
+        assertThat(federation.status("api").phase()).isEqualTo(Rollout.Phase.RollingBack);
+        assertThat(federation.status("web").message()).contains("canary", "shares");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'env': [{'name': 'A', 'value': ''}, {'name': 'B', 'remove': true}]",
+                "'env': [{'name': 'A', 'valueFrom': {}}]",
+                "'images': [{'registry': '', 'tag': ''}]",
+                "'args': [{'add': ['']}], 'labels': {'set': {'a': ''}}",
+                "'jsonPatch': [{'op': 'add', 'path': '/spec/a', 'value': ''}]",
+                "'jsonPatch': [{'op': 'add', 'path': '/spec/a', 'value': []}]",
+                "'jsonPatch': [{'op': 'add', 'path': '/spec/a', 'value': {'b': null, 'c': {}}}]",
+                "'jsonPatch': [{'op': 'add', 'path': '/spec/a', 'value': [1.0, 1e3, 3000000000]}]",
+                "'jsonPatch': [{'op': 'remove', 'path': '/spec/replicas', 'value': null}]",
+                "'jsonPatch': [{'op': 'add', 'path': '/spec/a', 'valueExpression': 'member.name'}]",
+                "'clusters': {'labelSelector': {}, 'celExpressions': ['1 < 2']}",
+                "'clusters': {'exclude': ['a', 'b']},"
+                        + " 'jsonPatch': [{'op': 'test', 'path': '', 'value': {}}]",
+                "'resourceSelectors': [{'apiVersion': 'apps/v1', 'kind': 'Deployment'},"
+                        + " {'apiVersion': '', 'kind': ''}]"
+            })
+    void overrideWithEmptyValuesMakesOneVersion(String fields) {
+        federation.policy("0s", "{'name': 'odd', " + fields + "}");
+
+        federation.settle();
+
+        assertThat(federation.status("web").targetVersion()).isEqualTo(2);
+        assertThat(federation.status("web").message()).endsWith("waits for an approval");
+    }
+
+    @Test
+    void versionThatIsTooLargeToReadBackIsSetAside() {
+        var dependencies = new StringJoiner(",");
+        for (int i = 0; i < 80; i++) {
+            String name = "part-" + i;
+            federation.put(
+                    ResourceType.CONFIG_MAPS,
+                    "{'apiVersion': 'v1', 'kind': 'ConfigMap', 'metadata': {'namespace': 'shop', 'name': '%s'}}"
+                            .formatted(name));
+            federation.edit(
+                    ResourceType.DEPLOYMENTS,
+                    "web",
+                    root ->
+                            root.withArray("/spec/template/spec/volumes")
+                                    .addObject()
+                                    .putObject("configMap")
+                                    .put("name", name));
+            dependencies.add(SETTINGS.replace("settings", name));
+        }
+        federation.place("web", 2, dependencies.toString());
+        federation.policy(
+                "0s",
+                """
+                {'name': 'large', 'resourceSelectors': [{'apiVersion': 'v1', 'kind': 'ConfigMap'}],
+                 'clusters': {'exclude': ['a', 'b']}, 'annotations': {'set': {'a': '%s'}}}
+                """
+                        .formatted("x".repeat(120_000)));
+
+        federation.passAfter(1);
+
+        assertThat(federation.passAfter(1)).isFalse();
+        assertThat(federation.eventReasons).containsExactly(SkippedObjectReporter.REASON);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void scalingNeitherMakesAVersionNorRestartsTheSoakTime(int share) {
+        federation.policy("1h", "");
+        federation.deployment("web", "app:2");
+        federation.settle();
+        WaveStatus soaking = federation.status("web").waves().getFirst();
+
+        federation.edit(
+                ResourceType.DEPLOYMENTS,
+                "web",
+                root -> root.withObject("/spec").put("replicas", 2 * share));
+        federation.place("web", share, SETTINGS);
+        federation.passAfter(1);
+        federation.unavailable.add("web");
+        federation.settle();
+        federation.unavailable.clear();
+        federation.settle();
+
+        assertThat(federation.status("web").targetVersion()).isEqualTo(2);
+        assertThat(federation.status("web").waves().getFirst().healthyAt())
+                .isPresent()
+                .isEqualTo(soaking.healthyAt());
+    }
+
+    @Test
+    void gateDoesNotFailACopyThatIsScaledToZero() {
+        federation.policy("1h", "");
+        federation.deployment("web", "app:2");
+        federation.settle();
+
+        federation.place("web", 0, SETTINGS);
+        federation.settle();
+        federation.passAfter(900);
+
+        assertThat(federation.status("web").phase()).isEqualTo(Rollout.Phase.Progressing);
+    }
+
+    @Test
+    void suspendedCanaryNeitherFailsNorPasses() {
+        federation.put(
+                ResourceType.MEMBER_CLUSTERS,
+                "{'metadata': {'name': 'a'}, 'spec': {'endpoint': 'https://a', 'suspend': true}}");
+        federation.deployment("web", "app:2");
+        federation.settle();
+
+        federation.passAfter(9999);
+
+        assertThat(federation.status("web").message()).endsWith("a: propagation is suspended");
+    }
+
+    @Test
+    void workloadThatBringsNoDependenciesGetsNoConfiguration() {
+        federation.edit(
+                ResourceType.DEPLOYMENTS,
+                "web",
+                root ->
+                        root.withObject("/metadata/annotations")
+                                .put(PropagationAnnotations.DEPENDENCIES, "false"));
+        federation.place("web", 2, "");
+        federation.settle();
+        federation.approve("web");
+
+        assertThat(federation.colours()).containsOnly("none");
+    }
+
+    @Test
+    void secretThatOnlyAnOverrideNamesStaysInItsMembersWhileAVersionNeedsIt() {
+        federation.put(
+                ResourceType.SECRETS,
+                "{'kind': 'Secret', 'metadata': {'namespace': 'shop', 'name': 'local'}}");
+        federation.place(
+                "web", 2, SETTINGS + ", {'plural': 'secrets', 'name': 'local', 'clusters': ['b']}");
+        federation.settle();
+
+        federation.deployment("web", "app:2");
+        federation.place("web", 2, SETTINGS);
+        federation.settle();
+
+        assertThat(federation.inMembers(ResourceType.SECRETS, "local", "/kind"))
+                .containsExactly("none", "Secret");
+    }
+
+    @Test
+    void snapshotThatAPodNamesReachesNoMember() {
+        String snapshot =
+                "portolan.rollout." + federation.status("web").versions().getFirst().template();
+        federation.place(
+                "web", 2, SETTINGS + ", {'plural': 'secrets', 'name': '" + snapshot + "'}");
+        federation.settle();
+
+        federation.deployment("web", "app:2");
+        federation.place("web", 2, SETTINGS);
+        federation.settle();
+
+        assertThat(federation.inMembers(ResourceType.SECRETS, snapshot, "/type"))
+                .containsOnly("none");
+    }
+}
