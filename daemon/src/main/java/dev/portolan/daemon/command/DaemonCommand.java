@@ -7,6 +7,7 @@ import dev.portolan.daemon.node.AccessTokens;
 import dev.portolan.daemon.node.AdminKubeconfig;
 import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.node.DataDirectory;
+import dev.portolan.daemon.node.IdleCollections;
 import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.daemon.node.ReloadLoop;
 import dev.portolan.daemon.telemetry.JsonLogs;
@@ -57,6 +58,7 @@ public final class DaemonCommand implements Callable<Integer> {
             JsonLogs.enable("portolan", config.node().name());
         }
         DataDirectory.check(config); // before the first file is written
+        IdleCollections.limit();
         ComponentLifecycle lifecycle = new ComponentLifecycle();
         CountDownLatch shutdown = lifecycle.closeOnShutdown();
         Vertx vertx = lifecycle.addVertx();

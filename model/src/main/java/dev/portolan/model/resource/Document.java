@@ -78,6 +78,11 @@ public abstract sealed class Document permits TreeDocument, PackedDocument {
         return new PackedDocument(json);
     }
 
+    /** Returns the same content as bytes, for a document that is kept long and read rarely. */
+    public Document pack() {
+        return new PackedDocument(toBytes(), root());
+    }
+
     /** Returns the root node, which must not be modified. */
     @JsonValue
     public JsonNode node() {

@@ -29,6 +29,14 @@ final class PackedDocument extends Document {
         this.fingerprint = summary.fingerprint();
     }
 
+    /**
+     * @param tree the parsed bytes, which serve readers until the next garbage collection
+     */
+    PackedDocument(byte[] json, ObjectNode tree) {
+        this(json);
+        this.tree = new WeakReference<>(tree);
+    }
+
     @Override
     ObjectNode root() {
         ObjectNode cached = cachedTree();

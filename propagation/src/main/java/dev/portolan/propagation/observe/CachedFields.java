@@ -23,7 +23,7 @@ import java.util.Set;
  * Reduces a member's objects to the fields that {@link MemberViewBuilder} and {@link ObservedPod}
  * read, before they enter the informer cache. This saves memory, because controllers copy a
  * template of up to 1.5 MB into every pod, ReplicaSet, Job and claim. Propagated objects stay
- * complete for drift detection. Pure.
+ * complete for drift detection, but are kept as bytes. Pure.
  */
 final class CachedFields {
     private static final Set<String> TERMINAL_PHASES = Set.of("Succeeded", "Failed");
@@ -52,7 +52,10 @@ final class CachedFields {
                 DesiredObject.isWorkload(type)
                         || type.equals(ResourceType.CRON_JOBS)
                         || type.equals(ResourceType.VOLUME_CLAIMS);
-        return Optional.of(hasTemplate && !isPropagated ? reduceWorkloadOrClaim(object) : object);
+        if (isPropagated) {
+            return Optional.of(object.pack());
+        }
+        return Optional.of(hasTemplate ? reduceWorkloadOrClaim(object) : object);
     }
 
     /**

@@ -57,7 +57,7 @@ class CachedFieldsTest {
                 List.of(ResourceType.REPLICA_SETS, ResourceType.JOBS, ResourceType.VOLUME_CLAIMS)) {
             assertThat(CachedFields.reduce(type, LARGE_OBJECT, FEDERATION).orElseThrow().weight())
                     .isLessThan(1_000);
-            assertThat(CachedFields.reduce(type, copy, FEDERATION)).containsSame(copy);
+            assertThat(CachedFields.reduce(type, copy, FEDERATION)).contains(copy);
         }
     }
 

@@ -1,0 +1,73 @@
+package dev.portolan.daemon.node;
+
+import com.sun.management.GarbageCollectionNotificationInfo;
+import com.sun.management.HotSpotDiagnosticMXBean;
+
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+
+import javax.management.NotificationEmitter;
+import javax.management.NotificationListener;
+import javax.management.openmbean.CompositeData;
+
+/**
+ * Spaces out G1's periodic collections while they free nothing. They shrink the heap of a quiet
+ * daemon, but each marks all live objects, which takes seconds of CPU time in a large federation.
+ * With another collector, or without {@code G1PeriodicGCInterval}, this does nothing.
+ */
+public final class IdleCollections {
+    private static final String INTERVAL_OPTION = "G1PeriodicGCInterval";
+    private static final String PERIODIC_CAUSE = "G1 Periodic Collection";
+    private static final int BACKOFF_FACTOR = 4;
+    private static final int MAX_FACTOR = 64;
+
+    private int factor = 1;
+
+    /** The heap's size at the last collection. */
+    private long heapBytes;
+
+    private boolean resizedSincePeriodic;
+
+    /** Follows the collections of this JVM until it ends. */
+    public static void limit() {
+        HotSpotDiagnosticMXBean options =
+                ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+        long intervalMillis = Long.parseLong(options.getVMOption(INTERVAL_OPTION).getValue());
+        var collections = new IdleCollections();
+        NotificationListener listener =
+                (notification, _) -> {
+                    String cause =
+                            GarbageCollectionNotificationInfo.from(
+                                            (CompositeData) notification.getUserData())
+                                    .getGcCause();
+                    int factor =
+                            collections.intervalFactorAfter(
+                                    cause.equals(PERIODIC_CAUSE),
+                                    Runtime.getRuntime().totalMemory());
+                    options.setVMOption(INTERVAL_OPTION, Long.toString(factor * intervalMillis));
+                };
+        for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
+            if (collector.getName().equals("G1 Young Generation")
+                    && collector instanceof NotificationEmitter emitter) {
+                emitter.addNotificationListener(listener, null, null);
+            }
+        }
+    }
+
+    /**
+     * Returns the multiple of the configured interval that applies after a young collection. A
+     * periodic one shrinks the heap only later.
+     */
+    synchronized int intervalFactorAfter(boolean isPeriodic, long newHeapBytes) {
+        if (newHeapBytes != heapBytes) {
+            heapBytes = newHeapBytes;
+            resizedSincePeriodic = true;
+            factor = 1;
+        }
+        if (isPeriodic) {
+            factor = resizedSincePeriodic ? 1 : Math.min(BACKOFF_FACTOR * factor, MAX_FACTOR);
+            resizedSincePeriodic = false;
+        }
+        return factor;
+    }
+}
