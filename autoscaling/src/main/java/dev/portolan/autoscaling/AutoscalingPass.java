@@ -56,9 +56,10 @@ final class AutoscalingPass {
     }
 
     /**
+     * Returns the writes of the statuses.
+     *
      * @param period the time after the usage is read in which the pass may start to change counts
      */
-    /** Returns the writes of the statuses. */
     List<Write> run(Term term, Duration period) throws InterruptedException {
         List<StoredObject> autoscalers = list(ResourceType.AUTOSCALERS);
         reconcilers

@@ -31,7 +31,6 @@ record ReplicaPreference(
     /** The preferences for one member. */
     record Share(int minReplicas, Optional<Integer> maxReplicas, int weight) {
         Share {
-            maxReplicas = maxReplicas == null ? Optional.empty() : maxReplicas;
             if (minReplicas < 0 || weight < 0 || maxReplicas.orElse(0) < 0) {
                 throw new IllegalArgumentException(
                         "minReplicas, maxReplicas and weight must not be negative");

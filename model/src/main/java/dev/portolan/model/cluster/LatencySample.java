@@ -21,9 +21,6 @@ public record LatencySample(
         int samples,
         Instant measuredAt,
         Optional<Rise> rise) {
-    public LatencySample {
-        rise = rise == null ? Optional.empty() : rise;
-    }
 
     /** Creates a sample as an agent measures it. */
     public LatencySample(

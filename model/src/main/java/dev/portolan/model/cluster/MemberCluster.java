@@ -83,7 +83,6 @@ public record MemberCluster(
                         "a member may have at most " + NodeGroup.MAX_GROUPS + " nodeGroups");
             }
             endpoint = endpoint == null ? "" : endpoint;
-            credentialsRef = credentialsRef == null ? Optional.empty() : credentialsRef;
             if (endpoint.isEmpty() && credentialsRef.isEmpty()) {
                 throw new IllegalArgumentException(
                         "a member needs an endpoint, such as https://10.0.0.1:6443, or a"
@@ -94,7 +93,6 @@ public record MemberCluster(
             zones = Json.listOrEmpty(zones);
             taints = Json.listOrEmpty(taints);
             storageClasses = Json.mapOrEmpty(storageClasses);
-            gateway = gateway == null ? Optional.empty() : gateway;
             networks = Json.listOrEmpty(networks);
             costPerCoreHour = requireNonNegative("costPerCoreHour", costPerCoreHour);
             carbonIntensity = requireNonNegative("carbonIntensity", carbonIntensity);
@@ -216,11 +214,9 @@ public record MemberCluster(
             foreign = foreign == null ? ResourceVector.ZERO : foreign;
             storage = Json.listOrEmpty(storage);
             latency = Json.listOrEmpty(latency);
-            heartbeat = heartbeat == null ? Optional.empty() : heartbeat;
             unreachable = Json.listOrEmpty(unreachable);
             clusterId = clusterId == null ? "" : clusterId;
             endpoint = endpoint == null ? "" : endpoint;
-            agent = agent == null ? Optional.empty() : agent;
             nodePools = Json.listOrEmpty(nodePools);
             adoptable = adoptable == null ? Optional.empty() : adoptable.map(Map::copyOf);
             appliedTypes = Json.listOrEmpty(appliedTypes);

@@ -17,7 +17,6 @@ import java.util.Optional;
  */
 public record ArgsOverride(Optional<String> container, List<String> add, List<String> remove) {
     public ArgsOverride {
-        container = container == null ? Optional.empty() : container;
         add = Json.listOrEmpty(add);
         remove = Json.listOrEmpty(remove);
         if (add.isEmpty() && remove.isEmpty()) {

@@ -30,10 +30,6 @@ public record EnvOverride(
         if (name == null || name.isEmpty()) {
             throw new IllegalArgumentException("an environment variable needs a name");
         }
-        container = container == null ? Optional.empty() : container;
-        value = value == null ? Optional.empty() : value;
-        valueExpression = valueExpression == null ? Optional.empty() : valueExpression;
-        valueFrom = valueFrom == null ? Optional.empty() : valueFrom;
         if (Stream.of(value, valueExpression, valueFrom).filter(Optional::isPresent).count()
                 != (remove ? 0 : 1)) {
             throw new IllegalArgumentException(

@@ -25,14 +25,9 @@ public record ImageOverride(
     private static final Pattern DIGEST = Pattern.compile("([a-z0-9]{1,32}:[0-9a-f]{32,128})?");
 
     public ImageOverride {
-        container = container == null ? Optional.empty() : container;
-        registry = registry == null ? Optional.empty() : registry;
         check("registry", registry, REGISTRY);
-        repository = repository == null ? Optional.empty() : repository;
         check("repository", repository, REPOSITORY);
-        tag = tag == null ? Optional.empty() : tag;
         check("tag", tag, TAG);
-        digest = digest == null ? Optional.empty() : digest;
         check("digest", digest, DIGEST);
         if (registry.isEmpty() && repository.isEmpty() && tag.isEmpty() && digest.isEmpty()) {
             throw new IllegalArgumentException("set registry, repository, tag or digest");

@@ -41,9 +41,7 @@ public record PatchOperation(
                     "an operation needs a path and an op: add, remove, replace, move, copy or"
                             + " test");
         }
-        from = from == null ? Optional.empty() : from;
         value = value == null ? Optional.empty() : value.filter(node -> !node.isNull());
-        valueExpression = valueExpression == null ? Optional.empty() : valueExpression;
         int values = (value.isPresent() ? 1 : 0) + (valueExpression.isPresent() ? 1 : 0);
         if (values != (WITH_VALUE.contains(op) ? 1 : 0)) {
             throw new IllegalArgumentException(

@@ -16,7 +16,6 @@ import java.util.Optional;
  */
 public record ClusterReplicas(ClusterName cluster, int replicas, Optional<ResourceVector> request) {
     public ClusterReplicas {
-        request = request == null ? Optional.empty() : request;
         if (replicas < 0) {
             throw new IllegalArgumentException(
                     cluster + ": replicas must not be negative, but are " + replicas);

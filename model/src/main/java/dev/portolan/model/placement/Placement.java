@@ -248,11 +248,8 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
         public static final Duration PENDING_TIMEOUT = Duration.ofMinutes(5);
 
         public ClusterStatus {
-            applied = applied == null ? Optional.empty() : applied;
             observed = observed == null ? ResourceVector.ZERO : observed;
             message = message == null ? "" : message;
-            pendingSince = pendingSince == null ? Optional.empty() : pendingSince;
-            refusal = refusal == null ? Optional.empty() : refusal;
         }
 
         /** Creates a status without pending or refused pods. */

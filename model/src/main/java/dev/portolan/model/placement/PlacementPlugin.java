@@ -34,7 +34,6 @@ public record PlacementPlugin(String name, Spec spec) {
                         "address must be host:port, such as scores.example.org:9000, not "
                                 + address);
             }
-            caCertificate = caCertificate == null ? Optional.empty() : caCertificate;
             timeout = timeout == null ? DEFAULT_TIMEOUT : timeout;
             if (timeout.compareTo(Duration.ZERO) <= 0 || timeout.compareTo(MAX_TIMEOUT) > 0) {
                 throw new IllegalArgumentException(

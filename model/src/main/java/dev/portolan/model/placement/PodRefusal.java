@@ -35,7 +35,6 @@ public record PodRefusal(int accepted, String message, Instant since, Optional<I
                     "a refusal needs the field since, and accepted must not be negative");
         }
         message = message == null ? "" : message;
-        retryAt = retryAt == null ? Optional.empty() : retryAt;
     }
 
     /** Returns the time from which the scheduler places the refused replicas elsewhere. */

@@ -28,8 +28,6 @@ public record ClusterAffinity(
     public ClusterAffinity {
         clusterNames = Json.listOrEmpty(clusterNames);
         exclude = Json.listOrEmpty(exclude);
-        labelSelector = labelSelector == null ? Optional.empty() : labelSelector;
-        fieldSelector = fieldSelector == null ? Optional.empty() : fieldSelector;
         celExpressions = Json.listOrEmpty(celExpressions);
     }
 

@@ -20,8 +20,6 @@ public record LatencyRule(List<Client> clients, Optional<Double> maximumMillis) 
     /** A source of traffic, located at one member cluster or near the members of a region. */
     public record Client(Optional<ClusterName> cluster, Optional<String> region, double share) {
         public Client {
-            cluster = cluster == null ? Optional.empty() : cluster;
-            region = region == null ? Optional.empty() : region;
             if (cluster.isPresent() == region.isPresent()) {
                 throw new IllegalArgumentException(
                         "a latency client needs exactly one of cluster and region");
@@ -35,6 +33,5 @@ public record LatencyRule(List<Client> clients, Optional<Double> maximumMillis) 
 
     public LatencyRule {
         clients = Json.listOrEmpty(clients);
-        maximumMillis = maximumMillis == null ? Optional.empty() : maximumMillis;
     }
 }

@@ -15,11 +15,6 @@ public record RescheduleTriggers(Optional<Boolean> clusterJoins, Optional<Boolea
     public static final RescheduleTriggers ALL =
             new RescheduleTriggers(Optional.empty(), Optional.empty());
 
-    public RescheduleTriggers {
-        clusterJoins = clusterJoins == null ? Optional.empty() : clusterJoins;
-        clusterChanges = clusterChanges == null ? Optional.empty() : clusterChanges;
-    }
-
     public boolean whenClusterJoins() {
         return clusterJoins.orElse(true);
     }

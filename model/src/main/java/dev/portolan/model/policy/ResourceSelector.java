@@ -26,8 +26,6 @@ public record ResourceSelector(
                     "a resource selector needs apiVersion and kind, such as apps/v1 and"
                             + " Deployment");
         }
-        name = name == null ? Optional.empty() : name;
-        labelSelector = labelSelector == null ? Optional.empty() : labelSelector;
     }
 
     public boolean matches(Document object) {

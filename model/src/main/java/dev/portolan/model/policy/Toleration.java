@@ -31,8 +31,6 @@ public record Toleration(
         key = key == null ? "" : key;
         operator = operator == null ? Operator.Equal : operator;
         value = value == null ? "" : value;
-        effect = effect == null ? Optional.empty() : effect;
-        tolerationSeconds = tolerationSeconds == null ? Optional.empty() : tolerationSeconds;
         if (key.isEmpty() && operator == Operator.Equal) {
             throw new IllegalArgumentException("a toleration without a key needs operator: Exists");
         }

@@ -36,7 +36,6 @@ public record Rebalance(String name, Spec spec, Status status) {
         public Spec {
             replicas = replicas == 0 ? DEFAULT_REPLICAS : replicas;
             waves = waves == 0 ? DEFAULT_WAVES : waves;
-            every = every == null ? Optional.empty() : every;
             if (every.filter(interval -> interval.compareTo(MIN_INTERVAL) < 0).isPresent()) {
                 throw new IllegalArgumentException(
                         "every must be at least one minute (PT1M), not " + every.get());

@@ -47,8 +47,6 @@ public record MemberProgress(
 
     public MemberProgress {
         message = message == null ? "" : MessageText.abbreviate(message);
-        since = since == null ? Optional.empty() : since;
-        baseline = baseline == null ? Optional.empty() : baseline;
     }
 
     public static MemberProgress pending(ClusterName cluster, int version) {

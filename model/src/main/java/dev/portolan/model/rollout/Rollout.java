@@ -41,9 +41,6 @@ public record Rollout(Namespace namespace, String name, Spec spec, Status status
      * @param retry the number of a failed version that is to be rolled out again
      */
     public record Spec(Placement.Target workload, Optional<Approval> approval, int retry) {
-        public Spec {
-            approval = approval == null ? Optional.empty() : approval;
-        }
 
         /** Returns true if a user has made a request that the controller has yet to take. */
         public boolean hasRequests() {
@@ -109,7 +106,6 @@ public record Rollout(Namespace namespace, String name, Spec spec, Status status
             waves = Json.listOrEmpty(waves);
             versions = Json.listOrEmpty(versions);
             drained = Json.listOrEmpty(drained);
-            replicas = replicas == null ? Optional.empty() : replicas;
             conditions = Json.listOrEmpty(conditions);
         }
 

@@ -47,9 +47,6 @@ public record WaveStatus(
     public WaveStatus {
         members = Json.listOrEmpty(members);
         approvedBy = approvedBy == null ? "" : approvedBy;
-        startedAt = startedAt == null ? Optional.empty() : startedAt;
-        healthyAt = healthyAt == null ? Optional.empty() : healthyAt;
-        finishedAt = finishedAt == null ? Optional.empty() : finishedAt;
     }
 
     /** Returns a wave that has not started. */

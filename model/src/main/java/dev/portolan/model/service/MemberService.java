@@ -70,10 +70,6 @@ public record MemberService(Namespace namespace, Spec spec) {
             answer = answer == null ? "" : answer;
             labels = Json.mapOrEmpty(labels);
             targetPorts = Json.listOrEmpty(targetPorts);
-            sessionAffinitySeconds =
-                    sessionAffinitySeconds == null ? Optional.empty() : sessionAffinitySeconds;
-            exportedAt = exportedAt == null ? Optional.empty() : exportedAt;
-            servingSince = servingSince == null ? Optional.empty() : servingSince;
             exportedMetadata = exportedMetadata == null ? ExportedMetadata.NONE : exportedMetadata;
         }
 

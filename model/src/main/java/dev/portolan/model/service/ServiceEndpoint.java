@@ -21,7 +21,6 @@ public record ServiceEndpoint(
         String zone,
         List<ServicePort> ports) {
     public ServiceEndpoint {
-        hostname = hostname == null ? Optional.empty() : hostname;
         nodeName = nodeName == null ? "" : nodeName;
         zone = zone == null ? "" : zone;
         ports = Json.listOrEmpty(ports);

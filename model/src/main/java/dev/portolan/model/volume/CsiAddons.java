@@ -37,7 +37,6 @@ public record CsiAddons(
                     "members must name two different member clusters, but is " + members);
         }
         requireClassName(volumeReplicationClass);
-        networkFenceClass = networkFenceClass == null ? Optional.empty() : networkFenceClass;
         networkFenceClass.ifPresent(CsiAddons::requireClassName);
     }
 

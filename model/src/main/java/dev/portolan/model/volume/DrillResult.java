@@ -20,7 +20,6 @@ public record DrillResult(
         Optional<Long> dataAgeSeconds,
         String failure) {
     public DrillResult {
-        dataAgeSeconds = dataAgeSeconds == null ? Optional.empty() : dataAgeSeconds;
         failure = failure == null ? "" : failure;
     }
 

@@ -47,7 +47,6 @@ public record LeaseTerms(
     }
 
     public LeaseTerms {
-        rpo = rpo == null ? Optional.empty() : rpo;
         witnesses = Json.listOrEmpty(witnesses);
         if (seconds < 1) {
             throw new IllegalArgumentException(

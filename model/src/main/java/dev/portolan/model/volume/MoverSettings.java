@@ -21,6 +21,5 @@ public record MoverSettings(
     public MoverSettings {
         retention = retention == null ? Retention.DEFAULT : retention;
         snapshotMethod = snapshotMethod == null ? SnapshotMethod.Auto : snapshotMethod;
-        csiAddons = csiAddons == null ? Optional.empty() : csiAddons;
     }
 }

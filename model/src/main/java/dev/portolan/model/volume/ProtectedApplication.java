@@ -62,8 +62,6 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                     groups == null || groups.isEmpty()
                             ? List.of(new Group("default", LabelSelector.EVERYTHING))
                             : List.copyOf(groups);
-            preferredMember = preferredMember == null ? Optional.empty() : preferredMember;
-            hooks = hooks == null ? Optional.empty() : hooks;
             dependsOn = Json.listOrEmpty(dependsOn);
             discard = Json.listOrEmpty(discard);
             if (hooks.isPresent() && groups.size() > 1) {
@@ -144,7 +142,6 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                         Map.of());
 
         public Status {
-            primary = primary == null ? Optional.empty() : primary;
             epoch = epoch == null ? Epoch.NONE : epoch;
             phase = phase == null ? "" : phase;
             reason = reason == null ? "" : reason;
@@ -152,11 +149,6 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
             divergences = Json.listOrEmpty(divergences);
             restorePoints = Json.mapOrEmpty(restorePoints);
             conditions = Json.listOrEmpty(conditions);
-            target = target == null ? Optional.empty() : target;
-            recovery = recovery == null ? Optional.empty() : recovery;
-            lastDrill = lastDrill == null ? Optional.empty() : lastDrill;
-            lastRecovery = lastRecovery == null ? Optional.empty() : lastRecovery;
-            failbackSuspended = failbackSuspended == null ? Optional.empty() : failbackSuspended;
         }
 
         /** Returns the member on which the workload must run: the target, or else the primary. */

@@ -38,11 +38,6 @@ public record Recovery(
     public Recovery {
         epoch = epoch == null ? Epoch.NONE : epoch;
         generation = generation == null ? Generation.NONE : generation;
-        lostAfter = lostAfter == null ? Optional.empty() : lostAfter;
-        lostUntil = lostUntil == null ? Optional.empty() : lostUntil;
-        maxLossSeconds = maxLossSeconds == null ? Optional.empty() : maxLossSeconds;
-        enforcedRpoSeconds = enforcedRpoSeconds == null ? Optional.empty() : enforcedRpoSeconds;
-        durationSeconds = durationSeconds == null ? Optional.empty() : durationSeconds;
     }
 
     /** Returns a move that has just started, and for which no epoch has been granted yet. */

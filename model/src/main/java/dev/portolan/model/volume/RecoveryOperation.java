@@ -68,14 +68,9 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
             Optional<DrillOptions> drill,
             Optional<RestorePoint.Choice> restore) {
         public Spec {
-            target = target == null ? Optional.empty() : target;
-            expectedEpoch = expectedEpoch == null ? Optional.empty() : expectedEpoch;
-            attestStopped = attestStopped == null ? Optional.empty() : attestStopped;
-            drill = drill == null ? Optional.empty() : drill;
             if (drill.isPresent() && type != Type.Drill) {
                 throw new IllegalArgumentException("drill applies only to a Drill");
             }
-            restore = restore == null ? Optional.empty() : restore;
             if (restore.isPresent() != (type == Type.Restore)) {
                 throw new IllegalArgumentException(
                         "a Restore needs the field restore, and no other type has it");
@@ -123,13 +118,8 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
         public Status {
             phase = phase == null ? Phase.Pending : phase;
             message = message == null ? "" : message;
-            target = target == null ? Optional.empty() : target;
             startEpochs = Json.mapOrEmpty(startEpochs);
             restorePoints = Json.mapOrEmpty(restorePoints);
-            startTime = startTime == null ? Optional.empty() : startTime;
-            completionTime = completionTime == null ? Optional.empty() : completionTime;
-            recovery = recovery == null ? Optional.empty() : recovery;
-            drill = drill == null ? Optional.empty() : drill;
             conditions = Json.listOrEmpty(conditions);
         }
 

@@ -21,8 +21,6 @@ public record ReplicaStatus(
         SnapshotConsistency consistency) {
     public ReplicaStatus {
         generation = generation == null ? Generation.NONE : generation;
-        cutTime = cutTime == null ? Optional.empty() : cutTime;
-        lagSeconds = lagSeconds == null ? Optional.empty() : lagSeconds;
         consistency = consistency == null ? SnapshotConsistency.Crash : consistency;
     }
 

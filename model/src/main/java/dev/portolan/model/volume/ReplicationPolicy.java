@@ -68,12 +68,10 @@ public record ReplicationPolicy(String name, Spec spec) {
             storageClassMap = storageClassMap == null ? Map.of() : Map.copyOf(storageClassMap);
             retention = retention == null ? Retention.DEFAULT : retention;
             snapshotMethod = snapshotMethod == null ? SnapshotMethod.Auto : snapshotMethod;
-            bandwidthLimit = bandwidthLimit == null ? Optional.empty() : bandwidthLimit;
             if (bandwidthLimit.filter(limit -> Bytes.parse(limit).value() < 1024).isPresent()) {
                 throw new IllegalArgumentException(
                         "bandwidthLimit must be at least 1Ki, but is " + bandwidthLimit.get());
             }
-            csiAddons = csiAddons == null ? Optional.empty() : csiAddons;
             if (csiAddons.isPresent() && replicas != 1) {
                 throw new IllegalArgumentException(
                         "replicas must be 1 with csiAddons, but are " + replicas);
@@ -154,7 +152,6 @@ public record ReplicationPolicy(String name, Spec spec) {
         public AutoFailover {
             after = after == null ? "10m" : after;
             DurationParser.parse(after);
-            maxLag = maxLag == null ? Optional.empty() : maxLag;
             maxLag.ifPresent(DurationParser::parse);
         }
 

@@ -19,10 +19,6 @@ public record RestorePoint(Generation generation, Instant time, Optional<Source>
     /** The most points that one status lists. */
     public static final int MAX_LISTED = 256;
 
-    public RestorePoint {
-        source = source == null ? Optional.empty() : source;
-    }
-
     /** Creates a point that the primary holds. */
     public RestorePoint(Generation generation, Instant time) {
         this(generation, time, Optional.empty());
@@ -84,10 +80,6 @@ public record RestorePoint(Generation generation, Instant time, Optional<Source>
             Optional<Instant> notBefore,
             Optional<String> retainedFrom) {
         public Choice {
-            retainedFrom = retainedFrom == null ? Optional.empty() : retainedFrom;
-            asOf = asOf == null ? Optional.empty() : asOf;
-            generation = generation == null ? Optional.empty() : generation;
-            notBefore = notBefore == null ? Optional.empty() : notBefore;
             if (asOf.isPresent() == generation.isPresent()) {
                 throw new IllegalArgumentException("a restore needs either asOf or generation");
             }

@@ -36,10 +36,6 @@ public record RetainedCopy(String name, Spec spec, Status status) {
      */
     public record Spec(boolean purge, Optional<Transfer> send) {
         public static final Spec NONE = new Spec(false, Optional.empty());
-
-        public Spec {
-            send = send == null ? Optional.empty() : send;
-        }
     }
 
     /** A generation, and the primary that is to receive it. */

@@ -8,9 +8,6 @@ import java.util.Optional;
  * @param source the holder from which the primary receives the generation, if it lacks it
  */
 public record Rollback(Stage stage, Generation generation, Optional<RestorePoint.Source> source) {
-    public Rollback {
-        source = source == null ? Optional.empty() : source;
-    }
 
     /** The steps. In each, retention spares the newest generation at or below the number. */
     public enum Stage {

@@ -53,7 +53,6 @@ public record VolumeDrill(Namespace namespace, String name, Spec spec, Status st
      */
     public record Restore(Instant startTime, Optional<Instant> cutTime, String failure) {
         public Restore {
-            cutTime = cutTime == null ? Optional.empty() : cutTime;
             failure = failure == null ? "" : failure;
         }
     }

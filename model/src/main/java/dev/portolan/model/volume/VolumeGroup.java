@@ -84,15 +84,11 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
             trial = trial == null ? "" : trial;
             claims = Json.listOrEmpty(claims);
             claims.forEach(VolumeGroup::requireClaimName);
-            promote = promote == null ? Optional.empty() : promote;
             sendTo = Json.listOrEmpty(sendTo);
-            primary = primary == null ? Optional.empty() : primary;
             storage = Json.listOrEmpty(storage);
             workload = workload == null ? Workload.DEFAULT : workload;
             discardDivergences = Json.listOrEmpty(discardDivergences);
-            rollback = rollback == null ? Optional.empty() : rollback;
             mover = mover == null ? MoverSettings.DEFAULT : mover;
-            lease = lease == null ? Optional.empty() : lease;
         }
 
         /** Returns a spec that only assigns a role. */
@@ -188,10 +184,6 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
      */
     public record Workload(boolean scaledToZero, Optional<SnapshotHooks> hooks) {
         public static final Workload DEFAULT = new Workload(false, Optional.empty());
-
-        public Workload {
-            hooks = hooks == null ? Optional.empty() : hooks;
-        }
     }
 
     /** The definition from which a claim is made. */

@@ -41,8 +41,6 @@ public record VolumeGroupHost(
         writer = writer == null ? Epoch.NONE : writer;
         volumes = Json.mapOrEmpty(volumes);
         usedGenerations = usedGenerations == null ? Generation.NONE : usedGenerations;
-        request = request == null ? Optional.empty() : request;
-        snapshots = snapshots == null ? Optional.empty() : snapshots;
     }
 
     /** Returns what a host reports about itself. */

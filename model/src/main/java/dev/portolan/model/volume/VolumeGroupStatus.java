@@ -77,17 +77,14 @@ public record VolumeGroupStatus(
     public VolumeGroupStatus {
         epochSeen = epochSeen == null ? Epoch.NONE : epochSeen;
         generation = generation == null ? Generation.NONE : generation;
-        cutTime = cutTime == null ? Optional.empty() : cutTime;
         consistency = consistency == null ? SnapshotConsistency.Crash : consistency;
         claimBytes = Json.mapOrEmpty(claimBytes);
         sent = Json.listOrEmpty(sent);
         divergences = Json.listOrEmpty(divergences);
         retained = retained == null ? RestorePoint.Report.NONE : retained;
         message = message == null ? "" : message;
-        obstacle = obstacle == null ? Optional.empty() : obstacle;
         trial = trial == null ? TrialResult.NONE : trial;
         generationEpoch = generationEpoch == null ? Epoch.NONE : generationEpoch;
-        stepDown = stepDown == null ? Optional.empty() : stepDown;
         lease = lease == null ? LeaseStatus.NONE : lease;
         host = host == null ? VolumeGroupHost.NONE : host;
     }

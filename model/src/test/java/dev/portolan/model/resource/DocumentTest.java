@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+import java.time.Instant;
+import java.util.Optional;
+
 class DocumentTest {
     private static final String SECRET =
             "{\"apiVersion\":\"v1\",\"kind\":\"Secret\",\"metadata\":{\"namespace\":\"shop\",\"name\":\"db\","
@@ -29,5 +32,13 @@ class DocumentTest {
     void toStringShowsOtherObjectsInFull() {
         String configMap = "{\"kind\":\"ConfigMap\",\"data\":{\"colour\":\"blue\"}}";
         assertThat(Document.parse(configMap)).hasToString(configMap);
+    }
+
+    @Test
+    void anOptionalFieldThatIsAbsentOrNullIsEmpty() {
+        record Fields(Optional<String> absent, Optional<Instant> unset) {}
+
+        assertThat(Document.parse("{\"unset\": null}").read(Fields.class))
+                .isEqualTo(new Fields(Optional.empty(), Optional.empty()));
     }
 }

@@ -37,8 +37,6 @@ public record FleetDiff(List<CopyChange> copies, List<Move> moves, List<String> 
             Optional<Document> after) {
         public CopyChange {
             members = List.copyOf(members);
-            before = before == null ? Optional.empty() : before;
-            after = after == null ? Optional.empty() : after;
         }
     }
 

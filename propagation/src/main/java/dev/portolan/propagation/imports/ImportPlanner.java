@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -155,7 +156,7 @@ public final class ImportPlanner {
                         Maps.toMap(
                                 ResourceRanges.inNamespace(
                                         importer.liveObjects().keySet(), namespace),
-                                importer.liveObjects()::get),
+                                key -> Objects.requireNonNull(importer.liveObjects().get(key))),
                         ManagedMetadata::isImport));
         if (!frozenNamespaces.contains(namespace)) {
             onFrozen.accept(namespace);

@@ -47,11 +47,8 @@ public record EpochLedger(
         Optional<LeaseTerms> terms) {
     public EpochLedger {
         claims = Json.listOrEmpty(claims);
-        role = role == null ? Optional.empty() : role;
         writer = writer == null ? Epoch.NONE : writer;
         volumes = Json.mapOrEmpty(volumes);
-        stepDown = stepDown == null ? Optional.empty() : stepDown;
-        terms = terms == null ? Optional.empty() : terms;
     }
 
     static EpochLedger initial(String group, Namespace namespace) {

@@ -47,9 +47,6 @@ public record VolumeLease(GroupName group, Epoch epoch, ClusterName holder, List
      *     earlier ones
      */
     public record Entry(LeaseTerms terms, boolean guarded, Optional<Instant> confirmed) {
-        public Entry {
-            confirmed = confirmed == null ? Optional.empty() : confirmed;
-        }
 
         public Entry(LeaseTerms terms, boolean guarded) {
             this(terms, guarded, Optional.empty());
