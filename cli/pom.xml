@@ -52,6 +52,11 @@
       <artifactId>portolan-compat</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.portolan</groupId>
+      <artifactId>portolan-console</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>io.fabric8</groupId>
       <artifactId>kubernetes-client</artifactId>
     </dependency>

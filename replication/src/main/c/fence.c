@@ -23,6 +23,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
@@ -160,7 +161,7 @@ static void move_to_node(void) {
     }
 }
 
-// A successor renames its own file over watchdog.pid once it runs, so the node is never without a watchdog. Two do no harm.
+// A successor renames its own file over watchdog.pid once it runs, and then waits for this one's lock.
 static bool is_replaced(int pid_file) {
     struct stat status;
     return fstat(pid_file, &status) == 0 && status.st_nlink == 0 && access("watchdog.pid", F_OK) == 0;
@@ -169,6 +170,8 @@ static bool is_replaced(int pid_file) {
 static int watchdog(const char *directory, bool here) {
     if (!here) move_to_node();
     if ((mkdir(directory, 0755) != 0 && errno != EEXIST) || chdir(directory) != 0) fail("enter the lease directory");
+    int lock = open(".", O_RDONLY | O_CLOEXEC);
+    if (lock < 0) fail("open the lease directory");
     char draft[] = "watchdog.pid.XXXXXX";
     int pid_file = mkostemp(draft, O_CLOEXEC);
     if (pid_file < 0) fail("create watchdog.pid");
@@ -186,6 +189,7 @@ static int watchdog(const char *directory, bool here) {
     int null = open("/dev/null", O_RDWR);
     for (int stream = 0; stream <= 2; stream++) dup2(null, stream);
     mlockall(MCL_CURRENT);
+    if (flock(lock, LOCK_EX) != 0) return 1;
     while (!is_replaced(pid_file)) {
         for_each("*.lease", expire_if_due);
         for_each("*.expired", kill_pods);

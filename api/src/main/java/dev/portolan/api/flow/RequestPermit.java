@@ -127,7 +127,7 @@ public final class RequestPermit implements AutoCloseable {
         long deadlineNanos = System.nanoTime() + maxWaitNanos;
         account.takeSeat(deadlineNanos);
         try {
-            account.awaitCapacity(false, deadlineNanos);
+
             return join(executor.submit(() -> RequestCost.chargeCpuTime(this, work)));
         } finally {
             account.releaseSeat();

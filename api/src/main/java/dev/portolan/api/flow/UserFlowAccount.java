@@ -26,6 +26,9 @@ final class UserFlowAccount {
 
     private static final String TOO_MUCH_WORK = "has too much work queued";
 
+    /** An anonymous address has seats of its own, so that it takes none from users. */
+    private static final int ANONYMOUS_SEATS = 4;
+
     private static final long MAX_REQUESTS = 2048;
     private static final long MAX_POD_STREAMS = 64;
     private static final long MAX_BODY_BYTES = 16 << 20;
@@ -109,7 +112,9 @@ final class UserFlowAccount {
         this.name = name;
         this.kind = kind;
         this.contention = contention;
-        seatRequests = new Semaphore(contention.maxSeats(), true);
+        seatRequests =
+                new Semaphore(
+                        kind == Kind.ANONYMOUS ? ANONYMOUS_SEATS : contention.maxSeats(), true);
         boolean isAdministrator = kind == Kind.ADMINISTRATOR;
         long factor = isAdministrator ? ADMINISTRATOR_FACTOR : 1;
         requests = new UserShare(MAX_REQUESTS * factor, totals.requests());
@@ -135,7 +140,7 @@ final class UserFlowAccount {
     }
 
     /**
-     * Waits for a seat, which {@link #releaseSeat} returns.
+     * Waits for CPU budget and then for a seat, which {@link #releaseSeat} returns.
      *
      * @throws ThrottledException if the deadline passes first
      */
@@ -143,7 +148,8 @@ final class UserFlowAccount {
         acquire(seatRequests, deadlineNanos);
         boolean seated = false;
         try {
-            seated = contention.takeSeat(name, deadlineNanos);
+            awaitCapacity(false, deadlineNanos);
+            seated = kind == Kind.ANONYMOUS || contention.takeSeat(name, deadlineNanos);
         } finally {
             if (!seated) {
                 seatRequests.release();
@@ -155,7 +161,9 @@ final class UserFlowAccount {
     }
 
     void releaseSeat() {
-        contention.releaseSeat(name);
+        if (kind != Kind.ANONYMOUS) {
+            contention.releaseSeat(name);
+        }
         seatRequests.release();
     }
 

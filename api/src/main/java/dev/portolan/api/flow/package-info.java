@@ -1,6 +1,6 @@
 /**
- * Flow control for HTTP and gRPC: each user's share of CPU time, buffers and connections. See
- * docs/reference/limits.md.
+ * Flow control for HTTP and gRPC: each user's share of seats, CPU time, buffers and connections.
+ * See docs/reference/limits.md.
  */
 @NullMarked
 package dev.portolan.api.flow;

@@ -2,6 +2,10 @@ package dev.portolan.api.security;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hashing;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
@@ -53,6 +57,7 @@ public final class ServiceAccountTokens {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceAccountTokens.class);
     private static final JWSHeader HEADER = new JWSHeader(JWSAlgorithm.HS256);
     private static final String TOKEN_PREFIX = HEADER.toBase64URL() + ".";
+    private static final long MAX_CACHED_BYTES = 4 << 20;
     private static final String OBJECTS_CLAIM = "kubernetes.io";
 
     /** The claim with the revision at which the token's objects are known to exist. */
@@ -62,6 +67,16 @@ public final class ServiceAccountTokens {
     private final MACVerifier verifier;
     private final ResourceStore store;
     private final InstantSource clock;
+
+    /**
+     * The claims of tokens with a valid signature, by the token's SHA-256. A client sends one token
+     * with many requests.
+     */
+    private final Cache<HashCode, Document> signed =
+            CacheBuilder.newBuilder()
+                    .maximumWeight(MAX_CACHED_BYTES)
+                    .weigher((HashCode _, Document claims) -> (int) claims.treeBytes())
+                    .build();
 
     /**
      * A valid token.
@@ -200,6 +215,16 @@ public final class ServiceAccountTokens {
         if (!token.startsWith(TOKEN_PREFIX)) {
             return Optional.empty();
         }
+        HashCode digest = Hashing.sha256().hashUnencodedChars(token);
+        return Optional.ofNullable(signed.getIfPresent(digest))
+                .or(() -> {
+                    Optional<Document> claims = verifySignature(token);
+                    claims.ifPresent(valid -> signed.put(digest, valid));
+                    return claims;
+                });
+    }
+
+    private Optional<Document> verifySignature(String token) {
         try {
             JWSObject parsed = JWSObject.parse(token);
             return parsed.verify(verifier)

@@ -202,6 +202,22 @@ class FlowControlTest {
     }
 
     @Test
+    void anonymousClientsTakeNoSeatFromUsers() throws InterruptedException {
+        var contention = new Contention(1, () -> 0);
+        var anonymous =
+                new UserFlowAccount(
+                        "anonymous",
+                        UserFlowAccount.Kind.ANONYMOUS,
+                        UserLimits.DEFAULT,
+                        new UserFlowAccount.Totals(),
+                        contention);
+        for (int i = 0; i < 4; i++) {
+            anonymous.takeSeat(System.nanoTime());
+            assertThat(contention.takeSeat("alice", System.nanoTime())).isTrue();
+        }
+    }
+
+    @Test
     void anonymousClientsPayForEveryRequest() {
         flow = new FlowControl(limits(Duration.ofNanos(RequestCost.NANOS_PER_REQUEST / 2)));
         open(UserIdentity.ANONYMOUS).admit();

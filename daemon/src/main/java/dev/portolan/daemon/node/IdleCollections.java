@@ -19,7 +19,7 @@ public final class IdleCollections {
     private static final String INTERVAL_OPTION = "G1PeriodicGCInterval";
     private static final String PERIODIC_CAUSE = "G1 Periodic Collection";
     private static final int BACKOFF_FACTOR = 4;
-    private static final int MAX_FACTOR = 64;
+    private static final int MAX_FACTOR = 16;
 
     private int factor = 1;
 

@@ -14,8 +14,8 @@ class IdleCollectionsTest {
         assertThat(
                         LongStream.of(800, 400, 400, 400, 400, 400)
                                 .mapToObj(bytes -> collections.intervalFactorAfter(true, bytes)))
-                .containsExactly(1, 1, 4, 16, 64, 64);
-        assertThat(collections.intervalFactorAfter(false, 400)).isEqualTo(64);
+                .containsExactly(1, 1, 4, 16, 16, 16);
+        assertThat(collections.intervalFactorAfter(false, 400)).isEqualTo(16);
 
         assertThat(collections.intervalFactorAfter(false, 500)).isEqualTo(1);
         assertThat(collections.intervalFactorAfter(true, 500)).isEqualTo(1);

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Gatherers;
 
 /**
  * One run of API discovery against a member cluster. Blocks.
@@ -18,6 +19,9 @@ import java.util.Set;
  */
 record ApiDiscovery(ClusterName member, MemberApi api, ApiCatalog cached) {
     private static final String JSON = "application/json";
+
+    /** The group versions that are read at once, so that a few which hang do not add up. */
+    private static final int CONCURRENT_GROUPS = 16;
 
     ApiCatalog run() {
         Document core = getDiscoveryDocument("api", ApiCatalog.AGGREGATED_ACCEPT_HEADER);
@@ -28,9 +32,9 @@ record ApiDiscovery(ClusterName member, MemberApi api, ApiCatalog cached) {
             resources.addAll(ApiCatalog.readAggregated(groups));
         } else {
             resources.addAll(ApiCatalog.read(getDiscoveryDocument("api/v1", JSON)));
-            for (String version : groupVersions(getDiscoveryDocument("apis", JSON))) {
-                resources.addAll(discoverGroupVersion(version));
-            }
+            groupVersions(getDiscoveryDocument("apis", JSON)).stream()
+                    .gather(Gatherers.mapConcurrent(CONCURRENT_GROUPS, this::discoverGroupVersion))
+                    .forEach(resources::addAll);
         }
         return new ApiCatalog(resources);
     }

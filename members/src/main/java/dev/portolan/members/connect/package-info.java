@@ -1,7 +1,6 @@
 /**
  * Connections to the API servers of member clusters: credentials, one fabric8 client per member,
- * API discovery, reads and fenced writes. Also holds the signals and debouncing that this module's
- * loops share.
+ * API discovery, reads and fenced writes.
  */
 @NullMarked
 package dev.portolan.members.connect;

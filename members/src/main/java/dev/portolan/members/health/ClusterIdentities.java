@@ -17,7 +17,6 @@ import dev.portolan.model.resource.WriteOutcome;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -27,7 +26,6 @@ import java.util.Optional;
  */
 public final class ClusterIdentities implements IdentityClaims {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterIdentities.class);
-    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     private final ResourceStore store;
 
@@ -50,18 +48,8 @@ public final class ClusterIdentities implements IdentityClaims {
                 .filter(uid -> !uid.isEmpty());
     }
 
-    /** Blocks while the store cannot be written. */
     @Override
-    public ClusterName claim(ClusterName member, String clusterId) throws InterruptedException {
-        Optional<ClusterName> holder = tryClaim(member, clusterId);
-        while (holder.isEmpty()) {
-            Thread.sleep(RETRY_DELAY);
-            holder = tryClaim(member, clusterId);
-        }
-        return holder.get();
-    }
-
-    private synchronized Optional<ClusterName> tryClaim(ClusterName member, String clusterId) {
+    public synchronized Optional<ClusterName> tryClaim(ClusterName member, String clusterId) {
         Optional<StoredObject> claimant =
                 store.get(MemberCluster.key(member), ReadConsistency.LOCAL);
         Optional<StoredObject> holder =

@@ -65,7 +65,11 @@ public final class MemberProber implements AutoCloseable {
     /** The time of the next API discovery; {@code Instant.MIN} if the next probe must run it. */
     private Instant discoveryDue = Instant.MIN;
 
-    private boolean identityVerified;
+    private volatile boolean identityVerified;
+
+    /** True while the store has not taken the claim of the identity. */
+    private boolean awaitsClaim;
+
     private long notBeforeNanos = System.nanoTime();
     private volatile boolean agentIsReady;
 
@@ -120,11 +124,11 @@ public final class MemberProber implements AutoCloseable {
             return Duration.ofNanos(earlyNanos);
         }
         Optional<ProbeFailure> apiFailure = probeApiServer();
-        // Neither an interrupt nor new credentials are a failure of the member.
+        // An interrupt, new credentials and a busy store are no failures of the member.
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-        if (connection.isClosed()) {
+        if (connection.isClosed() || (apiFailure.isEmpty() && awaitsClaim)) {
             return MIN_INTERVAL;
         }
         MemberHealth result = judge(apiFailure).withAgent(heartbeats.health());
@@ -136,6 +140,13 @@ public final class MemberProber implements AutoCloseable {
         notBeforeNanos =
                 System.nanoTime() + (result.justRecovered() ? interval : MIN_INTERVAL).toNanos();
         return interval;
+    }
+
+    /**
+     * Returns true once the connection is known to lead to the cluster that joined. Thread-safe.
+     */
+    public boolean isIdentityVerified() {
+        return identityVerified;
     }
 
     private Duration intervalAfter(MemberHealth result) {
@@ -168,7 +179,7 @@ public final class MemberProber implements AutoCloseable {
         return result;
     }
 
-    private Optional<ProbeFailure> probeApiServer() throws InterruptedException {
+    private Optional<ProbeFailure> probeApiServer() {
         try {
             MemberApi.Response response = connection.api().get(LEASE_PATH);
             boolean found = response.isSuccess() && response.body().kind().equals("Lease");
@@ -181,7 +192,7 @@ public final class MemberProber implements AutoCloseable {
             discoverIfDue(!agentWasReady && heartbeats.health().isReady());
             Optional<ProbeFailure> identityFailure =
                     identityVerified ? Optional.empty() : verifyIdentity();
-            identityVerified = identityFailure.isEmpty();
+            identityVerified = identityFailure.isEmpty() && !awaitsClaim;
             if (identityVerified) {
                 startWatches();
             }
@@ -195,7 +206,7 @@ public final class MemberProber implements AutoCloseable {
      * Checks that the endpoint is the cluster that joined, and is not already another member. Runs
      * before the watches start, so a duplicate reports no capacity and gets no writes.
      */
-    private Optional<ProbeFailure> verifyIdentity() throws InterruptedException {
+    private Optional<ProbeFailure> verifyIdentity() {
         Optional<String> id = ClusterIdentities.readClusterId(connection);
         String storedId = storedMember.get().map(member -> member.status().clusterId()).orElse("");
         if (!storedId.isEmpty() && !id.equals(Optional.of(storedId))) {
@@ -205,17 +216,17 @@ public final class MemberProber implements AutoCloseable {
                             "the endpoint is not the cluster that joined (the UID of kube-system"
                                     + " differs)"));
         }
-        ClusterName holder =
+        Optional<ClusterName> holder =
                 id.isEmpty()
-                        ? connection.member()
-                        : identities.claim(connection.member(), id.get());
-        return holder.equals(connection.member())
-                ? Optional.empty()
-                : Optional.of(
+                        ? Optional.of(connection.member())
+                        : identities.tryClaim(connection.member(), id.get());
+        awaitsClaim = holder.isEmpty();
+        return holder.filter(name -> !name.equals(connection.member()))
+                .map(name ->
                         new ProbeFailure(
                                 ProbeFailure.Reason.DuplicateCluster,
                                 "this cluster is already the member "
-                                        + holder
+                                        + name
                                         + " (the same UID of kube-system)"));
     }
 

@@ -40,7 +40,7 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
     private record Member(MemberCopies copies, ApplyStateMachine stateMachine) {}
 
     /**
-     * @param connections subscribes to the members that get a new connection
+     * @param connections subscribes to the members whose new connection takes writes
      */
     public CopyReconciler(
             LeaderContext leader,

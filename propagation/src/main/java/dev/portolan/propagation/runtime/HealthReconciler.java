@@ -5,13 +5,14 @@ import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.members.connect.MemberConnectionRegistry;
 import dev.portolan.members.health.ClusterIdentities;
+import dev.portolan.members.health.MemberProber;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.resource.ResourceStore.Subscription;
 import dev.portolan.propagation.observe.LeaderContext;
 
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -21,28 +22,21 @@ final class HealthReconciler implements Reconciler<ClusterName> {
     private final LeaderContext leader;
     private final MemberConnectionRegistry connections;
     private final ClusterIdentities identities;
-    private final Map<ClusterName, MemberSession> sessions;
-    private final Listeners<ClusterName> cacheChanges;
+    private final MemberSessions sessions;
     private final Listeners<ClusterName> earlyProbes = new Listeners<>();
 
     /** Guarded by this, like changes of the sessions. */
     private boolean ended;
 
-    /**
-     * @param sessions the running sessions, which this class adds and removes
-     * @param cacheChanges gets each member whose caches have changed
-     */
     HealthReconciler(
             LeaderContext leader,
             MemberConnectionRegistry connections,
             ClusterIdentities identities,
-            Map<ClusterName, MemberSession> sessions,
-            Listeners<ClusterName> cacheChanges) {
+            MemberSessions sessions) {
         this.leader = leader;
         this.connections = connections;
         this.identities = identities;
         this.sessions = sessions;
-        this.cacheChanges = cacheChanges;
     }
 
     @Override
@@ -59,30 +53,37 @@ final class HealthReconciler implements Reconciler<ClusterName> {
     @Override
     public ReconcileResult reconcile(ClusterName name) throws InterruptedException {
         Optional<MemberSession> session = updateSession(name);
-        return session.isEmpty()
-                ? ReconcileResult.DONE
-                : ReconcileResult.after(session.get().prober().probeIfDue());
+        if (session.isEmpty()) {
+            return ReconcileResult.DONE;
+        }
+        MemberProber prober = session.get().prober();
+        boolean wasVerified = prober.isIdentityVerified();
+        Duration delay = prober.probeIfDue();
+        if (!wasVerified && prober.isIdentityVerified()) {
+            sessions.verifications.publish(name);
+        }
+        return ReconcileResult.after(delay);
     }
 
     private synchronized Optional<MemberSession> updateSession(ClusterName name) {
         if (ended) {
             return Optional.empty();
         }
-        if (Optional.ofNullable(sessions.get(name))
+        if (Optional.ofNullable(sessions.byMember.get(name))
                 .filter(session -> session.connection().isClosed())
                 .isPresent()) {
             endSession(name);
         }
         switch (connections.find(name).orElse(null)) {
             case MemberConnectionRegistry.Open open -> {
-                if (!sessions.containsKey(name)) {
-                    sessions.put(
+                if (!sessions.byMember.containsKey(name)) {
+                    sessions.byMember.put(
                             name,
                             MemberSession.of(
                                     open.connection(),
                                     leader,
                                     identities,
-                                    () -> cacheChanges.publish(name),
+                                    () -> sessions.cacheChanges.publish(name),
                                     () -> earlyProbes.publish(name)));
                 }
             }
@@ -92,7 +93,7 @@ final class HealthReconciler implements Reconciler<ClusterName> {
                 leader.views().remove(name);
             }
         }
-        return Optional.ofNullable(sessions.get(name));
+        return Optional.ofNullable(sessions.byMember.get(name));
     }
 
     private void markUnusable(ClusterName name, MemberConnectionRegistry.Unusable failure) {
@@ -105,11 +106,11 @@ final class HealthReconciler implements Reconciler<ClusterName> {
     }
 
     private void endSession(ClusterName name) {
-        Optional.ofNullable(sessions.remove(name)).ifPresent(MemberSession::close);
+        Optional.ofNullable(sessions.byMember.remove(name)).ifPresent(MemberSession::close);
     }
 
     private synchronized void endAllSessions() {
         ended = true;
-        Set.copyOf(sessions.keySet()).forEach(this::endSession);
+        Set.copyOf(sessions.byMember.keySet()).forEach(this::endSession);
     }
 }

@@ -7,7 +7,6 @@ import dev.portolan.controller.Listeners;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
-import dev.portolan.members.connect.LoopSignal;
 import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.MemberConnectionRegistry;
@@ -58,7 +57,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
@@ -91,8 +89,7 @@ public final class MembersRuntime implements AutoCloseable {
     private final ClusterIdentities identities;
     private final KeptDeletions deletions = new KeptDeletions();
 
-    private final Map<ClusterName, MemberSession> sessions = new ConcurrentHashMap<>();
-    private final Listeners<ClusterName> cacheChanges = new Listeners<>();
+    private final MemberSessions sessions = new MemberSessions();
 
     private final LoopSignal refreshSignal = new LoopSignal();
     private final Thread refreshing;
@@ -147,17 +144,15 @@ public final class MembersRuntime implements AutoCloseable {
                                 "health",
                                 term ->
                                         new HealthReconciler(
-                                                contextOf(term),
-                                                connections,
-                                                identities,
-                                                sessions,
-                                                cacheChanges))
+                                                contextOf(term), connections, identities, sessions))
                         .withMaxBackoff(options.maxBackoff()),
                 ofMembers(
                                 "observation",
                                 term ->
                                         new ObservationReconciler(
-                                                contextOf(term), sessions, cacheChanges))
+                                                contextOf(term),
+                                                sessions.byMember,
+                                                sessions.cacheChanges))
                         .withBatchDelay(OBSERVATION_DELAY),
                 ofMembers(
                         "derived-objects",
@@ -171,22 +166,25 @@ public final class MembersRuntime implements AutoCloseable {
                                 new CopyReconciler(
                                         contextOf(term),
                                         new ManifestApplier(
-                                                connections::connection,
+                                                sessions::verifiedConnection,
                                                 federation,
                                                 () -> leadership.leaderTerm().filter(term::equals),
                                                 writes,
                                                 applies::publish),
-                                        connections::subscribe)),
+                                        sessions.verifications::add)),
                 ofMembers("apply-summary", _ -> new ApplySummary(applies))
                         .withBatchDelay(ApplySummary.PERIOD),
                 ofCopies(
                         "export-status",
-                        term -> new ExportReporter(contextOf(term), connections::connection)),
+                        term -> new ExportReporter(contextOf(term), sessions::verifiedConnection)),
                 ofCopies(
                         "blocking-pods",
                         term ->
                                 new BlockingPodRemover(
-                                        contextOf(term), term, connections::connection, writes)),
+                                        contextOf(term),
+                                        term,
+                                        sessions::verifiedConnection,
+                                        writes)),
                 ofMembers("member-status", term -> new MemberStatusReporter(contextOf(term))),
                 Controller.of(
                                 "template-status",
@@ -263,7 +261,7 @@ public final class MembersRuntime implements AutoCloseable {
     /** Returns the workloads of the members that are Ready; empty on a follower. */
     public Map<ClusterName, MemberWorkloads> workloads() {
         Map<ClusterName, MemberWorkloads> workloads = new HashMap<>();
-        sessions.forEach((name, session) ->
+        sessions.byMember.forEach((name, session) ->
                 session.observer().workloads().ifPresent(found -> workloads.put(name, found)));
         return workloads;
     }

@@ -165,7 +165,7 @@ class MemberProberIT {
                                 connection,
                                 statusCache.cacheUsage(),
                                 observer,
-                                (member, _) -> member,
+                                (member, _) -> Optional.of(member),
                                 MembersOptions.DEMO,
                                 clock,
                                 Optional::empty,

@@ -123,7 +123,9 @@ final class TrialRunner {
         boolean pending =
                 followed.filter(question ->
                                 lacksPassedTrial(question)
-                                        && answerWithSettingsOf(question).isEmpty())
+                                        && answerWithSettingsOf(question)
+                                                .filter(found -> found.question().standby())
+                                                .isEmpty())
                         .isPresent();
         return new VolumeGroup.TrialResult(
                 last.map(found -> found.question().token()).orElse(""),

@@ -1,4 +1,4 @@
-package dev.portolan.members.connect;
+package dev.portolan.propagation.runtime;
 
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
@@ -7,10 +7,10 @@ import java.util.concurrent.TimeUnit;
 /**
  * A wake-up signal for one loop. Any thread may raise it; several raises coalesce into one wake-up.
  */
-public final class LoopSignal {
+final class LoopSignal {
     private final Semaphore raised = new Semaphore(0);
 
-    public void raise() {
+    void raise() {
         raised.release();
     }
 
@@ -20,7 +20,7 @@ public final class LoopSignal {
      * @return false on timeout
      * @throws InterruptedException if the thread is interrupted
      */
-    public boolean await(Duration timeout) throws InterruptedException {
+    boolean await(Duration timeout) throws InterruptedException {
         boolean woken = raised.tryAcquire(timeout.toMillis(), TimeUnit.MILLISECONDS);
         raised.drainPermits();
         return woken;
