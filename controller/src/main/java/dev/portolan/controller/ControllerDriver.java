@@ -58,7 +58,15 @@ final class ControllerDriver<K> {
         this.controller = controller;
         this.ports = ports;
         queue = new ReconcileQueue<>(controller);
-        dispatcher = Thread.ofVirtual().name(controller.name()).unstarted(this::run);
+        dispatcher =
+                Thread.ofVirtual()
+                        .name(controller.name())
+                        .uncaughtExceptionHandler((_, error) ->
+                                LOG.error(
+                                        "event=controller-ended controller={}",
+                                        controller.name(),
+                                        error))
+                        .unstarted(this::run);
         duration =
                 Timer.builder("portolan.controller.reconcile")
                         .description("Duration of a reconciliation, with its writes.")
