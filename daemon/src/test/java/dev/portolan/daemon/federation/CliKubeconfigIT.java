@@ -140,7 +140,7 @@ class CliKubeconfigIT {
                         directory.resolve("plugin"),
                         """
                         #!/bin/sh
-                        echo >&2 # is no credential
+                        echo "a note on stderr is no credential" >&2
                         case $KUBERNETES_EXEC_INFO in *certificate-authority-data*) cat "${0%/*}/$1.$SUFFIX";; esac
                         """);
         assertThat(plugin.toFile().setExecutable(true)).isTrue();
