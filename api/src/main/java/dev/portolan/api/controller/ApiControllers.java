@@ -42,6 +42,8 @@ public final class ApiControllers {
                         _ ->
                                 new GarbageCollector(
                                         new RolloutHistoryStore(store), api, kinds, events)),
+                Controller.of("namespaces", PER_NAMESPACE, _ -> new NamespaceController(store, api))
+                        .withBatchDelay(NamespaceController.INTERVAL),
                 Controller.of(
                         "service-accounts",
                         PER_NAMESPACE,

@@ -9,7 +9,10 @@ import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Write;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -60,6 +63,32 @@ class ApiControllersIT {
 
         awaitNames("second", "shared");
         until(() -> assertThat(read("shared").items("metadata", "ownerReferences")).hasSize(1));
+    }
+
+    @Test
+    void aNamespaceGoesOnceAControllerHasRemovedItsLastFinalizer() {
+        String shop = "/api/v1/namespaces/shop";
+        api.expect(201, "root", "POST", "/api/v1/namespaces", "{'metadata': {'name': 'shop'}}");
+        api.expect(
+                201,
+                "root",
+                "POST",
+                shop + "/configmaps",
+                "{'metadata': {'name': 'held', " + HELD + "}}");
+        assertThat(api.delete(shop, "").text("status", "phase")).isEqualTo("Terminating");
+
+        var key = new ResourceKey(ResourceType.CONFIG_MAPS, Namespace.of("shop"), "held");
+        StoredObject held = api.store().get(key, ReadConsistency.LOCAL).orElseThrow();
+        api.store()
+                .write(
+                        Write.update(
+                                key,
+                                held.content()
+                                        .edit(root ->
+                                                root.withObject("/metadata").remove("finalizers")),
+                                held.revision()));
+
+        until(() -> assertThat(api.get(shop).code()).isEqualTo(404));
     }
 
     @Test

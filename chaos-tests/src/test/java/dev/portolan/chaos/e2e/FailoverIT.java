@@ -112,6 +112,7 @@ class FailoverIT {
         assertThat(lines).noneMatch(line -> line.startsWith("\tat ") || line.contains(" ERROR "));
         assertThat(lines)
                 .filteredOn(line -> line.contains("member=beta") && !line.contains("object="))
+                .filteredOn(line -> !line.contains("event=applies-summary"))
                 .satisfiesExactly(
                         line -> assertThat(line).contains("event=member-not-ready"),
                         line -> assertThat(line).contains("event=member-ready"));

@@ -111,7 +111,7 @@ record NodeCore(
         }
         LOG.info(
                 "event=awaiting-cluster node={} hint=\"if this node is new, run: portolan nodes add"
-                    + " NAME=HOST:PORT\"",
+                        + " NAME=HOST:PORT\"",
                 control.options().nodeId());
         return JOIN_TIMEOUT;
     }

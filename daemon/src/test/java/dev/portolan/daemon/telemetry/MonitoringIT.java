@@ -288,7 +288,7 @@ class MonitoringIT {
                 };
         appender.start();
         var logger = (Logger) LoggerFactory.getLogger(ManifestApplier.class);
-        logger.setLevel(Level.INFO);
+        logger.setLevel(Level.DEBUG);
         logger.addAppender(appender);
         LIFECYCLE.add(
                 "appender",

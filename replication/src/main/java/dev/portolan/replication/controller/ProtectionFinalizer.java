@@ -12,11 +12,9 @@ import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
-import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
-import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
@@ -40,7 +38,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Adds the finalizer to a ProtectedApplication, and ends its protection when it is deleted.
@@ -160,7 +157,6 @@ final class ProtectionFinalizer {
                     root -> root.withObject("/metadata").set("finalizers", Json.array(others)));
         } else if (delete(stored)) {
             LOG.info("event=protection-ended application=\"{}\"", stored.key());
-            finishNamespaceDeletion(stored.key().namespace());
         }
     }
 
@@ -230,37 +226,6 @@ final class ProtectionFinalizer {
         }
         primary.filter(group.reachable()::contains)
                 .ifPresent(member -> members.delete(member, key, term));
-    }
-
-    /**
-     * Removes a terminating namespace that waited only for this application. The API server does
-     * that when a client removes the last finalizer, but does not see this controller's writes.
-     */
-    private void finishNamespaceDeletion(Namespace name) {
-        Optional<StoredObject> namespace =
-                store.get(
-                                ResourceKey.of(ResourceType.NAMESPACES, name.name()),
-                                ReadConsistency.LOCAL)
-                        .filter(ProtectionFinalizer::isDeleted);
-        if (namespace.isEmpty()) {
-            return;
-        }
-        // Controllers may have recorded events since the namespace was emptied.
-        List<StoredObject> remaining =
-                Stream.concat(
-                                store.types().stream()
-                                        .flatMap(type ->
-                                                store
-                                                        .list(type, name, ReadConsistency.LOCAL)
-                                                        .items()
-                                                        .stream())
-                                        .filter(object -> object.key().namespace().equals(name)),
-                                namespace.stream())
-                        .toList();
-        if (remaining.stream().allMatch(object -> finalizers(object.content()).isEmpty())) {
-            remaining.forEach(
-                    object -> store.write(new Write.Delete(object.key(), Optional.empty())));
-        }
     }
 
     /**
