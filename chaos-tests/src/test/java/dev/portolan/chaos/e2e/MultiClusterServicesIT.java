@@ -5,6 +5,8 @@ import static dev.portolan.chaos.e2e.LabFederation.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import dev.portolan.model.resource.Document;
 
 import org.junit.jupiter.api.AfterAll;
@@ -23,6 +25,7 @@ import java.util.List;
 class MultiClusterServicesIT {
     private static final String NAMESPACE = "mcs";
     private static final String DELETED_NAMESPACE = "mcs-doomed";
+    private static final String ZONE = "topology.kubernetes.io/zone";
     private static final String DOMAIN = ".mcs.svc.clusterset.local.";
     private static final String ONE_PORT = "ports: [{name: http, port: 42, targetPort: web}]";
 
@@ -47,6 +50,7 @@ class MultiClusterServicesIT {
             member.run("create", "namespace", NAMESPACE);
             eventually(() -> member.get("serviceaccount/default"));
         }
+        announceZone(beta);
         String commonExports =
                 export("peers", "clusterIP: None, " + ONE_PORT)
                         + export("local", "internalTrafficPolicy: Local, " + ONE_PORT)
@@ -156,9 +160,20 @@ class MultiClusterServicesIT {
                                         "{.endpoints[0].conditions.ready}"))
                         .isEqualTo("true"));
         assumeTrue(
-                service.equals("local")
-                        || beta.get("nodes").toJson().contains("topology.kubernetes.io/zone"),
+                service.equals("local") || beta.get("nodes").toJson().contains(ZONE),
                 "needs nodes with zones");
+        if (service.equals("near")) {
+            String hint = "{.endpoints[0].hints.forZones[0].name}";
+            eventually(() ->
+                    assertThat(beta.field("endpointslice/portolan-import-near.beta", hint))
+                            .isEqualTo(
+                                    beta.field(
+                                            "endpointslice/portolan-import-near.beta",
+                                            "{.endpoints[0].zone}"))
+                            .isNotEmpty());
+            assertThat(beta.field("endpointslice/portolan-import-near.alpha", hint))
+                    .isEqualTo("remote.portolan.dev");
+        }
         eventually(() -> assertThat(responders(beta, service, 42)).containsOnly("beta"));
     }
 
@@ -239,6 +254,22 @@ class MultiClusterServicesIT {
                     "--type=json",
                     "-p",
                     rename.formatted(field + "Hidden", field));
+        }
+    }
+
+    /**
+     * Removes and restores the nodes' zone labels. kube-proxy 1.34 subscribes to its Node before it
+     * has a handler, so it can miss the label at its start, and then ignores all hints until the
+     * label changes.
+     */
+    private static void announceZone(LabKubectl member) {
+        for (JsonNode node : member.get("nodes").items("items")) {
+            String name = "node/" + node.at("/metadata/name").asText();
+            String zone = node.at("/metadata/labels").path(ZONE).asText();
+            if (!zone.isEmpty()) {
+                member.run("label", name, ZONE + "-");
+                member.run("label", name, ZONE + "=" + zone);
+            }
         }
     }
 
