@@ -102,6 +102,7 @@ public final class VolumeAgent implements AutoCloseable {
         ServerSocket votes = network.listenAsWitness();
         dataStops.push(WitnessServer.start(votes, options.tls(), ports.member()::find)::close);
         ServerSocket transfers = network.listen();
+        StoreBudget budget = StoreBudget.of(dataDirectory);
         var groups =
                 new NodeGroups(
                         new GroupEnvironment(
@@ -109,7 +110,7 @@ public final class VolumeAgent implements AutoCloseable {
                                 ports,
                                 gate,
                                 options,
-                                StoreBudget.of(dataDirectory),
+                                budget,
                                 network.advertisedPort(transfers),
                                 network.advertisedPort(votes)),
                         dataDirectory);
@@ -129,6 +130,10 @@ public final class VolumeAgent implements AutoCloseable {
         dataStops.push(loops::close);
         loops.repeat("poll", groups::poll);
         loops.every("retained", options.pollInterval(), groups.retained()::poll);
+        loops.every(
+                "orphaned-divergences",
+                options.pollInterval(),
+                new OrphanedDivergences(dataDirectory, budget.disk())::poll);
         var handover =
                 new AgentLoops(
                         "volume-agent-" + self, ports.pauseBarrier(), options.pollInterval());

@@ -41,7 +41,7 @@ public final class DivergenceDirectories {
     /**
      * @param root the directory of the group's {@link GenerationStore}
      */
-    DivergenceDirectories(Path root, NamespaceShares.Account disk) {
+    public DivergenceDirectories(Path root, NamespaceShares.Account disk) {
         this.root = root.toAbsolutePath();
         this.disk = disk;
     }
