@@ -82,6 +82,10 @@ public final class InformerCacheBudget {
         return Admission.ACCEPTED;
     }
 
+    synchronized long usedBytes() {
+        return usedBytes;
+    }
+
     long maxBytes() {
         return maxBytes;
     }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -35,23 +36,48 @@ public final class ObjectCache implements AutoCloseable {
      *
      * @param fields a field selector
      * @param reducer returns the part of an object to keep, or empty to ignore the object
+     * @param essential selects the objects to keep even when the cache has used an eighth of its
+     *     budget. Others are then ignored until they change.
      */
     public ObjectCache(
             MemberConnection connection,
             ApiCatalog.Resource resource,
             Map<String, String> fields,
-            Function<Document, Optional<Document>> reducer) {
+            Function<Document, Optional<Document>> reducer,
+            Predicate<Document> essential) {
         watches =
-                () ->
-                        new ResourceWatch(
-                                connection,
-                                resource,
-                                new ResourceWatch.Scope(Namespace.NONE, Map.of(), fields, reducer),
-                                new InformerCacheBudget(
-                                        MemberClientFactory.MEMORY_PER_MEMBER_BYTES,
-                                        new FleetCacheUsage()),
-                                () -> {});
+                () -> {
+                    var budget =
+                            new InformerCacheBudget(
+                                    MemberClientFactory.MEMORY_PER_MEMBER_BYTES,
+                                    new FleetCacheUsage());
+                    var scope =
+                            new ResourceWatch.Scope(
+                                    Namespace.NONE,
+                                    Map.of(),
+                                    fields,
+                                    reducing(budget, reducer, essential));
+                    return new ResourceWatch(connection, resource, scope, budget, () -> {});
+                };
         start();
+    }
+
+    /** Starts to list and watch all objects of a type, in the background. */
+    public ObjectCache(
+            MemberConnection connection,
+            ApiCatalog.Resource resource,
+            Function<Document, Optional<Document>> reducer) {
+        this(connection, resource, Map.of(), reducer, _ -> true);
+    }
+
+    static Function<Document, Optional<Document>> reducing(
+            InformerCacheBudget budget,
+            Function<Document, Optional<Document>> reducer,
+            Predicate<Document> essential) {
+        return object ->
+                budget.usedBytes() < budget.maxBytes() / 8 || essential.test(object)
+                        ? reducer.apply(object)
+                        : Optional.empty();
     }
 
     private void start() {

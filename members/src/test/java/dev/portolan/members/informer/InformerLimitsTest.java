@@ -15,6 +15,7 @@ import dev.portolan.members.connect.MemberCredentials;
 import dev.portolan.members.connect.ProbeFailure;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -243,6 +244,31 @@ class InformerLimitsTest {
             resume.complete(true);
             server.stop(0);
         }
+    }
+
+    @Test
+    void aFloodFromManyNamespacesLeavesRoomForEssentialObjects() {
+        var budget = new InformerCacheBudget(50_000, new FleetCacheUsage());
+        var reducer = ObjectCache.reducing(budget, Optional::of, pod -> pod.has("status"));
+        var store =
+                new InformerStore(
+                        ResourceType.PODS,
+                        budget,
+                        pod -> reducer.apply(Json.document(pod.getAdditionalProperties())),
+                        () -> false,
+                        () -> {});
+        var started = new GenericKubernetesResource();
+        started.setAdditionalProperty("status", "started");
+
+        IntStream.range(0, 1_000)
+                .forEach(i ->
+                        store.put("noisy-" + i % 20 + "/" + i, new GenericKubernetesResource()));
+        store.put("shop/0", started);
+
+        assertThat(store.hasOverflowed()).isFalse();
+        assertThat(store.objects())
+                .containsKeys(
+                        key(ResourceType.PODS, "noisy-0", 0), key(ResourceType.PODS, "shop", 0));
     }
 
     private static ResourceKey key(ResourceType type, String namespace, int name) {

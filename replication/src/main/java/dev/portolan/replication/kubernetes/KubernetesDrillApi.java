@@ -12,7 +12,6 @@ import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.agent.DrillRestorer;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** The volume agent's client for the VolumeDrills of its member. Thread-safe. */
@@ -26,7 +25,7 @@ public final class KubernetesDrillApi implements DrillRestorer.Api, AutoCloseabl
     /** Starts the informer in the background. */
     public KubernetesDrillApi(MemberConnection connection) {
         api = connection.api();
-        drills = new ObjectCache(connection, DRILLS, Map.of(), Optional::of);
+        drills = new ObjectCache(connection, DRILLS, Optional::of);
     }
 
     @Override

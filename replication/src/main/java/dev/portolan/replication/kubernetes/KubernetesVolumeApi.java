@@ -68,13 +68,11 @@ public final class KubernetesVolumeApi implements MemberVolumeApi, NodeApi, Auto
                 new ObjectCache(
                         connection,
                         GROUPS,
-                        Map.of(),
                         group -> ifReadable(group, VolumeGroup.class, VolumeGroup::read));
         retainedCopies =
                 new ObjectCache(
                         connection,
                         RETAINED_COPIES,
-                        Map.of(),
                         copy -> ifReadable(copy, RetainedCopy.class, RetainedCopy::read));
         pods =
                 node.map(name ->
@@ -82,7 +80,8 @@ public final class KubernetesVolumeApi implements MemberVolumeApi, NodeApi, Auto
                                 connection,
                                 PODS,
                                 Map.of("spec.nodeName", name),
-                                NodeApi::reducePod));
+                                NodeApi::reducePod,
+                                NodeApi::isAcknowledged));
     }
 
     private static <T> Optional<Document> ifReadable(

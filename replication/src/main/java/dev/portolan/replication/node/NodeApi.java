@@ -22,6 +22,14 @@ public interface NodeApi {
     }
 
     /**
+     * Returns true once the kubelet has taken a pod on. It bounds the number of such pods, whereas
+     * tenants can bind any number of others to the node.
+     */
+    static boolean isAcknowledged(Document pod) {
+        return pod.has("status", "startTime");
+    }
+
+    /**
      * Returns this node's pods from an informer cache, which outlasts an outage of the API server.
      * Empty until the first list has arrived.
      */
