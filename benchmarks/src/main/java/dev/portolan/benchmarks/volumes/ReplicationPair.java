@@ -30,7 +30,8 @@ final class ReplicationPair implements AutoCloseable {
     static final ClusterName MEMBER = new ClusterName("fra");
 
     @SuppressWarnings("TimeInStaticInitializer") // The certificate lasts ten years.
-    static final PeerTls TLS = PeerAuthority.create(Instant.now()).issue(MEMBER).tls();
+    static final PeerTls TLS =
+            PeerAuthority.create(Instant.now()).issue(MEMBER, Instant.now()).tls();
 
     private static final GroupName GROUP = GroupName.parse("bench/db/data");
     private static final Epoch EPOCH = new Epoch(1);

@@ -51,7 +51,7 @@ class VolumeReplicaDurabilityIT {
             PowerCut.losingAll(EntryDurability.SYNCED_WITH_DIRECTORY);
 
     private final PeerAuthority.MemberCredentials credentials =
-            PeerAuthority.create(Instant.now()).issue(MEMBER);
+            PeerAuthority.create(Instant.now()).issue(MEMBER, Instant.now());
     private final Random random = new Random(1);
 
     @TempDir private Path scratch;

@@ -4,6 +4,7 @@ import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.members.connect.SecretData;
 import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.model.placement.PodRefusal;
 
@@ -13,7 +14,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -370,6 +375,43 @@ class VolumeMistakesIT {
 
         assertThat(upgrade.exitCode()).isNotZero();
         assertThat(upgrade.err()).contains("holds the protected volumes of " + namespace.name());
+    }
+
+    @Test
+    void aRotatedKeyIsRefusedAndThePodKeepsRunning(@TempDir Path directory) throws IOException {
+        var secret =
+                new SecretData(
+                        federation
+                                .member("gamma")
+                                .in("portolan-system")
+                                .get("secret/portolan-volumes"));
+        Path stolen =
+                Files.writeString(
+                        directory.resolve("stolen.pem"),
+                        secret.value("tls.crt").orElseThrow()
+                                + secret.value("tls.key").orElseThrow());
+        String pod =
+                "{.items[0].metadata.uid} {.items[0].status.containerStatuses[0].restartCount}";
+        String before = gamma().field("pods", pod);
+        assertThat(witnessKeepsConnectionOf(stolen)).isTrue();
+
+        assertThat(federation.join("gamma", "--rotate-volume-key").success())
+                .contains("revoked the earlier volume certificates");
+
+        eventually(() -> assertThat(witnessKeepsConnectionOf(stolen)).isFalse());
+        awaitCopyOfNow();
+        assertThat(gamma().field("pods", pod)).isEqualTo(before);
+    }
+
+    private boolean witnessKeepsConnectionOf(Path credentials) {
+        String node =
+                federation
+                        .member("alpha")
+                        .field("nodes", "{.items[0].status.addresses[0].address}");
+        String client =
+                "timeout 4 %s s_client -quiet -cert %s -connect %s:7071 >/dev/null 2>&1; echo $?"
+                        .formatted(ExternalPrograms.require("openssl"), credentials, node);
+        return federation.lab("shell", "sh", "-c", client).strip().equals("124");
     }
 
     private String attemptMove(String verb, String... options) {

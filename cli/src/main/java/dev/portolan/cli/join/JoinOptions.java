@@ -119,6 +119,13 @@ public final class JoinOptions {
     boolean destroyCopies;
 
     @Option(
+            names = "--rotate-volume-key",
+            description =
+                    "Restarts the volume agents with a new key, which stops no pod, and then"
+                        + " revokes the member's earlier certificates.")
+    boolean rotateVolumeKey;
+
+    @Option(
             names = "--adopt",
             description =
                     "Takes over the cluster and its objects from a federation whose control cluster"

@@ -10,6 +10,7 @@ import dev.portolan.members.connect.SecretData;
 import dev.portolan.members.connect.TokenRenewal;
 import dev.portolan.members.health.ClusterIdentities;
 import dev.portolan.members.pull.JoinToken;
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ConnectionMode;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -40,6 +41,7 @@ public final class MemberJoin {
     private final MemberInstallation installation;
     private final Document member;
     private final boolean destroyCopies;
+    private final boolean rotateVolumeKey;
 
     /**
      * Reads both clusters and plans the join, without changing anything.
@@ -54,6 +56,7 @@ public final class MemberJoin {
         this.registry = registry;
         this.cluster = cluster;
         destroyCopies = options.destroyCopies;
+        rotateVolumeKey = options.rotateVolumeKey;
 
         String clusterId =
                 ClusterIdentities.readClusterId(cluster.connection())
@@ -72,6 +75,10 @@ public final class MemberJoin {
                         registry.federationUid(),
                         registry.members());
         planner = new JoinPlanner(cluster.connection().member(), options, observed);
+        if (rotateVolumeKey && !planner.replicatesVolumes()) {
+            throw new ClientException(
+                    "--rotate-volume-key needs a member with the volume agent; see --volumes");
+        }
         installation = planner.installation(control);
         member = planner.memberCluster();
         registry.validate(member);
@@ -132,16 +139,7 @@ public final class MemberJoin {
                                 abbreviate("zones"),
                                 abbreviate("networks")));
         if (planner.removesVolumeAgent()) {
-            var removal =
-                    new VolumeAgentRemoval(
-                            installation.member(), registry, destroyCopies, progress);
-            removal.check(Optional.of(cluster), /* stopPrimaries= */ false);
-            removal.purge(cluster);
-            MemberManifests.volumeAgent()
-                    .reversed()
-                    .forEach(object -> cluster.delete(ClusterClient.keyOf(object)));
-            cluster.delete(VolumeCertificates.MEMBER_SECRET);
-            progress.accept("removed the volume agent");
+            removeVolumeAgent(progress);
         }
         if (planner.revokesEarlierTokens()) {
             cluster.delete(
@@ -155,10 +153,8 @@ public final class MemberJoin {
                     "installed the ServiceAccounts, their RBAC rules, the CRDs and the agent");
         }
 
-        if (planner.replicatesVolumes()) {
-            cluster.apply(VolumeCertificates.issue(registry, installation.member()));
-            progress.accept("installed the volume agent and its certificate");
-        }
+        Optional<Instant> revokeBefore =
+                planner.replicatesVolumes() ? installVolumeCertificate(progress) : Optional.empty();
         Optional<String> manualDnsReason =
                 installation.skipDns()
                         ? Optional.of("--skip-dns is set")
@@ -184,10 +180,53 @@ public final class MemberJoin {
 
         var readiness = new JoinReadiness(registry, cluster, progress);
         readiness.awaitAgents(timeout);
+        revokeBefore.ifPresent(time -> {
+            VolumeCertificates.revokeBefore(registry, installation.member(), time);
+            progress.accept("revoked the earlier volume certificates");
+        });
         if (manualDnsReason.isEmpty()) {
             readiness.awaitDns();
         }
         progress.accept(installation.member() + " is Ready");
+    }
+
+    private void removeVolumeAgent(Consumer<String> progress) throws InterruptedException {
+        var removal =
+                new VolumeAgentRemoval(installation.member(), registry, destroyCopies, progress);
+        removal.check(Optional.of(cluster), /* stopPrimaries= */ false);
+        removal.purge(cluster);
+        VolumeCertificates.revokeAll(registry, installation.member());
+        MemberManifests.volumeAgent()
+                .reversed()
+                .forEach(object -> cluster.delete(ClusterClient.keyOf(object)));
+        cluster.delete(VolumeCertificates.MEMBER_SECRET);
+        progress.accept("removed the volume agent");
+    }
+
+    /** Returns the time before which to revoke certificates, once all agents have restarted. */
+    private Optional<Instant> installVolumeCertificate(Consumer<String> progress) {
+        ClusterName name = installation.member();
+        Instant time =
+                rotateVolumeKey
+                        ? VolumeCertificates.rotationTime(registry, name)
+                        : VolumeCertificates.issueTime(registry, name);
+        cluster.apply(VolumeCertificates.issue(registry, name, time));
+        progress.accept("installed the volume agent and its certificate");
+        if (!rotateVolumeKey) {
+            return Optional.empty();
+        }
+        restart(MemberManifests.VOLUME_AGENT);
+        return Optional.of(time);
+    }
+
+    private void restart(ResourceKey workload) {
+        cluster.patch(
+                workload,
+                patch ->
+                        patch.withObject("/spec/template/metadata/annotations")
+                                .put(
+                                        "kubectl.kubernetes.io/restartedAt",
+                                        Instant.now().toString()));
     }
 
     private List<Document> memberObjects() {
@@ -231,13 +270,7 @@ public final class MemberJoin {
         }
         cluster.apply(registry.issueJoinToken(secret, JOIN_TOKEN_VALIDITY).memberSecret());
         if (planner.wasInstalledInPullMode()) {
-            cluster.patch(
-                    MemberManifests.AGENT,
-                    patch ->
-                            patch.withObject("/spec/template/metadata/annotations")
-                                    .put(
-                                            "kubectl.kubernetes.io/restartedAt",
-                                            Instant.now().toString()));
+            restart(MemberManifests.AGENT);
         }
     }
 

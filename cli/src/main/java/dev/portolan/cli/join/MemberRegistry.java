@@ -43,7 +43,11 @@ public final class MemberRegistry {
     }
 
     public Optional<MemberCluster> find(ClusterName name) {
-        return control.find(path(MemberCluster.key(name))).map(MemberCluster::read);
+        return find(MemberCluster.key(name)).map(MemberCluster::read);
+    }
+
+    Optional<Document> find(ResourceKey key) {
+        return control.find(path(key));
     }
 
     /** Returns a member, or fails with a message for the user. */

@@ -121,6 +121,7 @@ public record MemberUnjoin(
     }
 
     private void unregister() {
+        VolumeCertificates.revokeAll(registry, name);
         registry.delete(MemberCluster.key(name));
         ResourceKey secret = MemberRegistry.secretOf(name);
         if (registry.members().stream()

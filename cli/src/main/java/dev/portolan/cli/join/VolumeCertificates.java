@@ -1,6 +1,7 @@
 package dev.portolan.cli.join;
 
 import dev.portolan.cli.client.ClientException;
+import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.members.connect.SecretData;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
@@ -9,11 +10,13 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.replication.mover.PeerAuthority;
 
+import java.time.Instant;
 import java.util.Map;
 
 /**
- * Issues the certificates with which the volume agents of different members authenticate each
- * other. The first join creates their authority, as a Secret of the control cluster.
+ * Issues and revokes the certificates with which the volume agents of different members
+ * authenticate each other. The first join creates their authority, as a Secret of the control
+ * cluster.
  */
 final class VolumeCertificates {
     static final ResourceKey MEMBER_SECRET =
@@ -24,7 +27,7 @@ final class VolumeCertificates {
     private VolumeCertificates() {}
 
     /** Returns the Secret for a member's volume agents, with a new key. */
-    static Document issue(MemberRegistry registry, ClusterName member) {
+    static Document issue(MemberRegistry registry, ClusterName member, Instant issueTime) {
         var stored =
                 new SecretData(
                         registry.findOrCreate(
@@ -41,7 +44,7 @@ final class VolumeCertificates {
                                 }));
         PeerAuthority.MemberCredentials issued =
                 PeerAuthority.fromPem(require(stored, "tls.crt"), require(stored, "tls.key"))
-                        .issue(member);
+                        .issue(member, issueTime);
         return SecretData.create(
                 MEMBER_SECRET,
                 Map.of(
@@ -51,6 +54,41 @@ final class VolumeCertificates {
                         issued.certificate(),
                         "tls.key",
                         issued.key()));
+    }
+
+    /** Returns the current time, or a later one if a certificate of that time would be revoked. */
+    static Instant issueTime(MemberRegistry registry, ClusterName member) {
+        Instant now = registry.now();
+        return registry.find(AgentObjects.REVOCATIONS)
+                .flatMap(list -> list.optionalText("data", AgentObjects.revocationKey(member)))
+                .map(Instant::parse)
+                .filter(now::isBefore)
+                .orElse(now);
+    }
+
+    /** Returns a time after that of every certificate that the member has. */
+    static Instant rotationTime(MemberRegistry registry, ClusterName member) {
+        return issueTime(registry, member).plusSeconds(1);
+    }
+
+    /** Revokes all certificates of a member, if the federation has ever issued one. */
+    static void revokeAll(MemberRegistry registry, ClusterName member) {
+        if (registry.find(AUTHORITY).isPresent()) {
+            revokeBefore(registry, member, rotationTime(registry, member));
+        }
+    }
+
+    static void revokeBefore(MemberRegistry registry, ClusterName member, Instant time) {
+        registry.merge(
+                Document.empty()
+                        .edit(list -> {
+                            list.put("apiVersion", "v1").put("kind", "ConfigMap");
+                            list.withObject("/metadata")
+                                    .put("namespace", Namespace.SYSTEM.name())
+                                    .put("name", AgentObjects.REVOCATIONS.name());
+                            list.withObject("/data")
+                                    .put(AgentObjects.revocationKey(member), time.toString());
+                        }));
     }
 
     private static String require(SecretData secret, String key) {

@@ -84,7 +84,9 @@ spec:
             - {name: tmp, mountPath: /tmp}
             - {name: data, mountPath: /var/lib/portolan-volumes}
             - {name: tls, mountPath: /etc/portolan, readOnly: true}
+            - {name: peers, mountPath: /etc/portolan-peers, readOnly: true}
       volumes:
         - {name: tmp, emptyDir: {sizeLimit: 64Mi}}
         - {name: data, hostPath: {path: /var/lib/portolan-volumes, type: DirectoryOrCreate}}
         - {name: tls, secret: {secretName: portolan-volumes, defaultMode: 256}}
+        - {name: peers, configMap: {name: portolan-peers, optional: true}}

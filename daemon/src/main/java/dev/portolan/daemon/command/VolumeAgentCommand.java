@@ -21,6 +21,7 @@ import dev.portolan.replication.kubernetes.KubernetesSnapshotApi;
 import dev.portolan.replication.kubernetes.KubernetesVolumeApi;
 import dev.portolan.replication.kubernetes.NodeNetwork;
 import dev.portolan.replication.mover.PeerTls;
+import dev.portolan.replication.mover.Revocations;
 import dev.portolan.replication.node.HolderPod;
 import dev.portolan.replication.node.LocalPods;
 import dev.portolan.replication.node.NodeClaimMounts;
@@ -57,6 +58,7 @@ public final class VolumeAgentCommand implements Callable<Integer> {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
     private static final Path DATA_DIRECTORY = Path.of("/var/lib/portolan-volumes");
     private static final Path TLS_DIRECTORY = Path.of("/etc/portolan");
+    private static final Path PEERS_DIRECTORY = Path.of("/etc/portolan-peers");
 
     /** The startup probe looks for this file. A port would not do: the predecessor has the same. */
     private static final Path STARTED_FILE = Path.of("/tmp/started");
@@ -181,7 +183,9 @@ public final class VolumeAgentCommand implements Callable<Integer> {
                         new NodeNetwork(transferPort, witnessPort),
                         new AgentClock(System::nanoTime, InstantSource.system()),
                         PauseBarrier.NEVER_PAUSED);
-        PeerTls tls = PeerTls.fromPem(readTls("ca.crt"), readTls("tls.crt"), readTls("tls.key"));
+        PeerTls tls =
+                PeerTls.fromPem(readTls("ca.crt"), readTls("tls.crt"), readTls("tls.key"))
+                        .refusing(Revocations.mountedAt(PEERS_DIRECTORY));
         VolumeAgentOptions options = VolumeAgentOptions.defaults(tls);
         KubernetesDrillApi drills = lifecycle.add("drills", new KubernetesDrillApi(connection));
         return () -> {

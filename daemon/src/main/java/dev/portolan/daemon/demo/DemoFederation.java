@@ -29,6 +29,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -168,7 +169,8 @@ public final class DemoFederation implements AutoCloseable {
                     member.install(
                             new VolumeAgentProgram(
                                     files.agents().resolve(member.name().value()),
-                                    VolumeAgentOptions.demo(authority.issue(member.name()).tls()),
+                                    VolumeAgentOptions.demo(
+                                            authority.issue(member.name(), Instant.now()).tls()),
                                     clock));
                 });
     }

@@ -37,6 +37,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,7 +127,8 @@ public final class TestFederation implements AutoCloseable {
         for (SimulatedCluster member : fleet.members()) {
             Path dataDirectory = files.agents().resolve(member.name().value());
             member.install(new MemberAgentProgram(clock));
-            var agentOptions = VolumeAgentOptions.demo(authority.issue(member.name()).tls());
+            var agentOptions =
+                    VolumeAgentOptions.demo(authority.issue(member.name(), Instant.now()).tls());
             member.install(new VolumeAgentProgram(dataDirectory, agentOptions, clock));
         }
     }

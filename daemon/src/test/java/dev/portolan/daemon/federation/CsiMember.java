@@ -141,7 +141,8 @@ final class CsiMember implements AutoCloseable {
                         new AgentClock(System::nanoTime, InstantSource.system()),
                         PauseBarrier.NEVER_PAUSED),
                 agentDirectory,
-                VolumeAgentOptions.demo(PeerAuthority.create(Instant.now()).issue(NAME).tls()));
+                VolumeAgentOptions.demo(
+                        PeerAuthority.create(Instant.now()).issue(NAME, Instant.now()).tls()));
     }
 
     /** Returns a bound claim's directory. A clone needs a pod, and the application's have one. */

@@ -35,6 +35,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 
@@ -72,7 +73,9 @@ final class MirroredMember implements AutoCloseable {
         this.name = name;
         this.cidr = cidr;
         directory = Files.createDirectories(home.resolve(name));
-        options = VolumeAgentOptions.demo(authority.issue(new ClusterName(name)).tls());
+        options =
+                VolumeAgentOptions.demo(
+                        authority.issue(new ClusterName(name), Instant.now()).tls());
         kubernetes =
                 LocalKubeApiserver.start(
                         directory,

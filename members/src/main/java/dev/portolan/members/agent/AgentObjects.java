@@ -1,5 +1,6 @@
 package dev.portolan.members.agent;
 
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -21,9 +22,19 @@ public final class AgentObjects {
     public static final ResourceKey SERVICE =
             new ResourceKey(ResourceType.SERVICES, Namespace.SYSTEM, "portolan-agent");
 
-    /** The ConfigMap that the control cluster writes, with the key {@link #PEERS_KEY}. */
+    /**
+     * The ConfigMap that the control cluster writes, with the key {@link #PEERS_KEY} and those of
+     * {@link #REVOCATIONS}.
+     */
     public static final ResourceKey PEERS =
             new ResourceKey(ResourceType.CONFIG_MAPS, Namespace.SYSTEM, "portolan-peers");
+
+    /**
+     * The ConfigMap in the control cluster that has a {@link #revocationKey} for each member whose
+     * volume certificates were revoked.
+     */
+    public static final ResourceKey REVOCATIONS =
+            new ResourceKey(ResourceType.CONFIG_MAPS, Namespace.SYSTEM, "volume-revocations");
 
     /** A JSON list of {@link dev.portolan.model.cluster.LatencySample}. */
     public static final String LATENCY_KEY = "latency.json";
@@ -38,4 +49,12 @@ public final class AgentObjects {
     public static final String PEERS_KEY = "peers.json";
 
     private AgentObjects() {}
+
+    /**
+     * Returns the key of the time, in RFC 3339, before which a member's revoked certificates were
+     * issued.
+     */
+    public static String revocationKey(ClusterName member) {
+        return "revoked." + member;
+    }
 }

@@ -1,5 +1,6 @@
 package dev.portolan.propagation.copies;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 
@@ -126,7 +127,7 @@ final class DerivedObjects {
                                     importer, services, members, leader.clock().instant()));
             importKeys.compute(namespace, (_, _) -> keys.isEmpty() ? null : keys);
         }
-        objects = objects.with(AgentObjects.PEERS, peersConfigMap(members.values()));
+        objects = objects.with(AgentObjects.PEERS, peersConfigMap(members.values(), snapshot));
         inventoryKeys = replace(inventoryKeys, inventoryObjects(snapshot, member, view, catalog));
         lastSnapshot = snapshot;
         lastView = view;
@@ -204,10 +205,11 @@ final class DerivedObjects {
     }
 
     /**
-     * Builds the ConfigMap that lists the agent's probe targets. The list includes this member; the
-     * agent skips its own entry.
+     * Builds the ConfigMap that lists the agent's probe targets and the revoked volume
+     * certificates. The targets include this member; the agent skips its own entry.
      */
-    private Document peersConfigMap(Collection<MemberCluster> members) {
+    private Document peersConfigMap(
+            Collection<MemberCluster> members, FederationSnapshot snapshot) {
         List<LatencyPeer> peers =
                 members.stream().flatMap(member -> LatencyPeer.of(member).stream()).toList();
         var object =
@@ -217,7 +219,11 @@ final class DerivedObjects {
                         .put("namespace", AgentObjects.PEERS.namespace().name())
                         .put("name", AgentObjects.PEERS.name());
         metadata.withObject("/labels").put(ManagedMetadata.DERIVED, "peers");
-        object.withObject("/data").put(AgentObjects.PEERS_KEY, Json.array(peers).toString());
+        ObjectNode data = object.withObject("/data");
+        snapshot.objects()
+                .find(AgentObjects.REVOCATIONS)
+                .ifPresent(revocations -> revocations.content().textMap("data").forEach(data::put));
+        data.put(AgentObjects.PEERS_KEY, Json.array(peers).toString());
         return ManagedMetadata.stamp(Document.wrap(object), leader.federation());
     }
 

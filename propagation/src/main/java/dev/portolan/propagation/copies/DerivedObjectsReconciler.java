@@ -2,6 +2,7 @@ package dev.portolan.propagation.copies;
 
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
+import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.members.connect.ApiCatalog;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
@@ -69,6 +70,7 @@ public final class DerivedObjectsReconciler implements Reconciler<ClusterName> {
 
     private static boolean affectsAllMembers(FederationChange change) {
         return !change.services().isEmpty()
+                || change.objects().contains(AgentObjects.REVOCATIONS)
                 || change.members().stream()
                         .anyMatch(member -> change.changes(member, DerivedObjects::fieldsOf))
                 || change.desired().stream().anyMatch(DerivedObjectsReconciler::isInventory);

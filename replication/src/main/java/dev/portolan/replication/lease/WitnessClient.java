@@ -23,7 +23,9 @@ public final class WitnessClient implements AutoCloseable {
     private final Dialer dialer;
     private final PeerTls tls;
     private @Nullable Socket plain;
-    private @Nullable WitnessProtocol protocol;
+    private @Nullable Session session;
+
+    private record Session(Socket socket, WitnessProtocol protocol) {}
 
     /** Opens a TCP connection to the witness, with a read timeout. */
     public interface Dialer {
@@ -39,15 +41,17 @@ public final class WitnessClient implements AutoCloseable {
     /** Returns the vote. A witness that does not answer in time counts as refusing. */
     public WitnessVote ask(GroupName group, Epoch epoch) {
         try {
-            WitnessProtocol connection = protocol;
-            if (connection == null) {
+            Session current = session;
+            if (current == null) {
                 Socket socket = dialer.dial();
                 plain = socket;
-                connection = new WitnessProtocol(tls.connect(socket, witness));
-                protocol = connection;
+                Socket secured = tls.connect(socket, witness);
+                current = new Session(secured, new WitnessProtocol(secured));
+                session = current;
             }
-            connection.write(new WitnessProtocol.Request(group, epoch));
-            return connection.readVote();
+            var _ = tls.verify(current.socket());
+            current.protocol().write(new WitnessProtocol.Request(group, epoch));
+            return current.protocol().readVote();
         } catch (IOException e) {
             // On the same connection, a late vote would pass for the answer to the next request.
             close();
@@ -59,7 +63,7 @@ public final class WitnessClient implements AutoCloseable {
     public void close() {
         Socket socket = plain;
         plain = null;
-        protocol = null;
+        session = null;
         if (socket != null) {
             try {
                 socket.close();

@@ -99,7 +99,8 @@ public final class WitnessServer implements AutoCloseable {
             accepted.socket().setSoTimeout((int) IDLE_TIMEOUT.toMillis());
             var protocol = new WitnessProtocol(accepted.socket());
             while (!listener.isClosed()) {
-                protocol.write(vote(accepted.peer(), protocol.readRequest()));
+                WitnessProtocol.Request request = protocol.readRequest();
+                protocol.write(vote(tls.verify(accepted.socket()), request));
             }
         } catch (IOException e) {
             LOG.debug(

@@ -33,7 +33,7 @@ import javax.security.auth.x500.X500Principal;
 /**
  * The certificate authority of a federation's volume agents. Issues the certificates that {@link
  * PeerTls} uses. They are valid as long as the authority, ten years, because an expired one would
- * stop lease renewals and with them the applications. Thread-safe.
+ * stop lease renewals and with them the applications. See {@link Revocations}. Thread-safe.
  */
 public final class PeerAuthority {
     private static final Duration VALIDITY = Duration.ofDays(3650);
@@ -90,19 +90,24 @@ public final class PeerAuthority {
     }
 
     /** Issues a certificate, with a new key, for the agents of a member. */
-    public MemberCredentials issue(ClusterName member) {
+    public MemberCredentials issue(ClusterName member, Instant now) {
         X509Certificate own = identity.leaf();
         var issuer =
                 new Issuer(
                         own.getSubjectX500Principal(),
                         identity.key(),
-                        own.getNotBefore().toInstant(),
+                        now.minus(CLOCK_SKEW),
                         own.getNotAfter().toInstant());
         KeyPair keys = generateKeys();
         return new MemberCredentials(
                 certificatePem(),
                 Pem.encode(issuer.sign(new X500Principal("CN=" + member), keys.getPublic())),
                 Pem.encode(keys.getPrivate()));
+    }
+
+    /** Returns the time that {@link #issue} was given, to the second. */
+    static Instant issueTime(X509Certificate certificate) {
+        return certificate.getNotBefore().toInstant().plus(CLOCK_SKEW);
     }
 
     private record Issuer(X500Principal name, PrivateKey key, Instant notBefore, Instant notAfter) {

@@ -28,9 +28,11 @@ public final class PeerTls {
     private static final String SOURCE_NAME = "the volume agent's certificate";
 
     private final SSLContext context;
+    private final Revocations revocations;
 
-    private PeerTls(SSLContext context) {
+    private PeerTls(SSLContext context, Revocations revocations) {
         this.context = context;
+        this.revocations = revocations;
     }
 
     /**
@@ -45,10 +47,15 @@ public final class PeerTls {
                     TlsIdentity.parse(SOURCE_NAME, certificate, key).keyManagers().getKeyManagers(),
                     Pem.trustManagers("the volume agents' authority", authority).getTrustManagers(),
                     null);
-            return new PeerTls(context);
+            return new PeerTls(context, Revocations.NONE);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JDK does not support " + PROTOCOL, e);
         }
+    }
+
+    /** Returns the same credentials, which refuse peers whose certificate is revoked. */
+    public PeerTls refusing(Revocations revoked) {
+        return new PeerTls(context, revoked);
     }
 
     /**
@@ -84,12 +91,39 @@ public final class PeerTls {
         return new Accepted(socket, handshake(socket));
     }
 
-    private static ClusterName handshake(SSLSocket socket) throws IOException {
+    private ClusterName handshake(SSLSocket socket) throws IOException {
         socket.setEnabledProtocols(new String[] {PROTOCOL});
         socket.setEnabledCipherSuites(new String[] {CIPHER_SUITE});
         socket.setTcpNoDelay(true);
         socket.startHandshake();
-        var certificate = (X509Certificate) socket.getSession().getPeerCertificates()[0];
+        return verify(socket);
+    }
+
+    /**
+     * Returns the member at the other end of a socket from {@link #connect} or {@link #accept}.
+     * Call it for each request on a lasting connection.
+     *
+     * @throws IOException if its certificate has been revoked
+     */
+    public ClusterName verify(Socket socket) throws IOException {
+        var certificate =
+                (X509Certificate) ((SSLSocket) socket).getSession().getPeerCertificates()[0];
+        ClusterName peer = memberOf(certificate);
+        if (revocations
+                .revokedBefore(peer)
+                .filter(PeerAuthority.issueTime(certificate)::isBefore)
+                .isPresent()) {
+            throw new SSLPeerUnverifiedException(
+                    "the certificate of "
+                            + peer
+                            + " is revoked; `portolan join "
+                            + peer
+                            + " --rotate-volume-key` replaces it");
+        }
+        return peer;
+    }
+
+    private static ClusterName memberOf(X509Certificate certificate) throws IOException {
         String subject = certificate.getSubjectX500Principal().getName();
         String problem = "the peer's certificate " + subject + " does not name a member";
         if (!subject.startsWith(COMMON_NAME_PREFIX)) {

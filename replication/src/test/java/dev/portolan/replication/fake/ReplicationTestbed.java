@@ -125,7 +125,7 @@ public final class ReplicationTestbed implements AutoCloseable {
                                 Duration.ofMillis(100),
                                 Duration.ofSeconds(5),
                                 Duration.ofSeconds(3),
-                                authority.issue(cluster).tls())));
+                                authority.issue(cluster, Instant.now()).tls())));
     }
 
     private LoopbackAgentNetwork network(String name) {

@@ -64,7 +64,7 @@ class GenerationTransferIT {
     @SuppressWarnings("TimeInStaticInitializer") // The certificates last ten years.
     private static final PeerAuthority AUTHORITY = PeerAuthority.create(Instant.now());
 
-    private static final PeerTls TLS = AUTHORITY.issue(SENDER).tls();
+    private static final PeerTls TLS = AUTHORITY.issue(SENDER, Instant.now()).tls();
 
     @TempDir Path root;
     private StoreFixture fixture;
@@ -85,7 +85,7 @@ class GenerationTransferIT {
                 GenerationReceiver.start(
                         listener,
                         this::admit,
-                        AUTHORITY.issue(RECEIVER).tls(),
+                        AUTHORITY.issue(RECEIVER, Instant.now()).tls(),
                         Duration.ofSeconds(5));
     }
 
@@ -292,7 +292,7 @@ class GenerationTransferIT {
                 GenerationReceiver.start(
                         listener,
                         _ -> committing,
-                        AUTHORITY.issue(RECEIVER).tls(),
+                        AUTHORITY.issue(RECEIVER, Instant.now()).tls(),
                         Duration.ofSeconds(2));
         try (Socket socket = new Socket(listener.getInetAddress(), listener.getLocalPort())) {
             socket.setSoTimeout(2_000);
@@ -307,10 +307,10 @@ class GenerationTransferIT {
         GenerationManifest manifest = fixture.snapshot();
         assertThatThrownBy(() -> send(manifest, TLS, new Epoch(4)))
                 .hasMessageContaining("epoch 4 is stale");
-        PeerTls stranger = PeerAuthority.create(Instant.now()).issue(SENDER).tls();
+        PeerTls stranger = PeerAuthority.create(Instant.now()).issue(SENDER, Instant.now()).tls();
         assertThatThrownBy(() -> send(manifest, stranger, EPOCH))
                 .isInstanceOf(ReplicationException.class);
-        PeerTls otherMember = AUTHORITY.issue(new ClusterName("sin")).tls();
+        PeerTls otherMember = AUTHORITY.issue(new ClusterName("sin"), Instant.now()).tls();
         assertThatThrownBy(() -> send(manifest, otherMember, EPOCH))
                 .hasMessageContaining("claims to be fra but has the certificate of sin");
         assertThat(replica.newest()).isEmpty();

@@ -1,0 +1,77 @@
+package dev.portolan.replication.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.members.agent.AgentObjects;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroupStatus;
+import dev.portolan.replication.mover.PeerAuthority;
+import dev.portolan.replication.mover.PeerTls;
+import dev.portolan.replication.mover.Revocations;
+
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+
+/** Tests that a revocation ends the votes on a connection that is already open, on either side. */
+class WitnessRevocationIT {
+    private static final Instant NOW = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    private static final PeerAuthority AUTHORITY = PeerAuthority.create(NOW);
+    private static final ClusterName PRIMARY = new ClusterName("fra");
+    private static final ClusterName WITNESS = new ClusterName("ams");
+    private static final GroupName GROUP = GroupName.parse("shop/db/data");
+
+    @TempDir Path mount;
+
+    @ParameterizedTest
+    @CsvSource({
+        "fra, 0, Granted",
+        "fra, 1, Refused",
+        "ams, 0, Granted",
+        "ams, 1, Refused",
+        "sin, 1, Granted"
+    })
+    void refusesCertificatesThatWereIssuedBeforeTheRevocation(
+            String member, int secondsLater, String vote) throws IOException {
+        var spec = VolumeGroup.Spec.of(GROUP, VolumeGroup.Role.Secondary, List.of(), new Epoch(1));
+        var stored = new VolumeGroup(GROUP.namespace(), "db-data", spec, VolumeGroupStatus.EMPTY);
+        var listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        try (var _ = WitnessServer.start(listener, tls(WITNESS), _ -> Optional.of(stored));
+                var client =
+                        new WitnessClient(
+                                WITNESS,
+                                () ->
+                                        new Socket(
+                                                listener.getInetAddress(), listener.getLocalPort()),
+                                tls(PRIMARY))) {
+            assertThat(client.ask(GROUP, new Epoch(2))).isEqualTo(new WitnessVote.Granted());
+
+            Files.writeString(
+                    mount.resolve(AgentObjects.revocationKey(new ClusterName(member))),
+                    NOW.plusSeconds(secondsLater).toString());
+
+            for (int attempt = 0; attempt < 2; attempt++) {
+                assertThat(client.ask(GROUP, new Epoch(2)).getClass().getSimpleName())
+                        .isEqualTo(vote);
+            }
+        }
+    }
+
+    private PeerTls tls(ClusterName member) {
+        return AUTHORITY.issue(member, NOW).tls().refusing(Revocations.mountedAt(mount));
+    }
+}
