@@ -132,6 +132,7 @@
     <prometheus-client.version>1.7.0</prometheus-client.version>
     <protobuf.version>4.36.2</protobuf.version>
     <re2j.version>1.8</re2j.version>
+    <record-builder.version>52</record-builder.version>
     <slf4j.version>2.0.17</slf4j.version>
     <snakeyaml.version>2.5</snakeyaml.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
@@ -792,6 +793,20 @@
   <!-- In every module. -->
   <dependencies>
     <dependency>
+      <!-- Generates the copy methods of records. Only the compiler needs it. -->
+      <groupId>io.soabase.record-builder</groupId>
+      <artifactId>record-builder-core</artifactId>
+      <version>${record-builder.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <!-- With an annotation processor, javac resolves the annotations on Vert.x's classes. -->
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-codegen-api</artifactId>
+      <version>${vertx.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
@@ -898,6 +913,13 @@
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-Xms256m</arg>
             </compilerArgs>
+            <annotationProcessorPaths>
+              <path>
+                <groupId>io.soabase.record-builder</groupId>
+                <artifactId>record-builder-processor</artifactId>
+                <version>${record-builder.version}</version>
+              </path>
+            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>

@@ -8,6 +8,8 @@ import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.validation.AdmissionCheck;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +30,7 @@ import java.util.function.Supplier;
  * @param translations admits the kinds whose objects stand for native objects
  * @param controllerFailure returns the reason why {@code /livez} fails, if any
  */
+@RecordBuilder
 public record ApiServerOptions(
         String name,
         ServingEndpoint endpoint,
@@ -37,7 +40,8 @@ public record ApiServerOptions(
         List<NonResourceRoute> routes,
         ResourceInterceptor interceptor,
         TranslationAdmission.Factory translations,
-        Supplier<Optional<String>> controllerFailure) {
+        Supplier<Optional<String>> controllerFailure)
+        implements ApiServerOptionsBuilder.With {
     private static final String KUBERNETES_VERSION = "v1.34.3";
 
     public ApiServerOptions {
@@ -69,82 +73,12 @@ public record ApiServerOptions(
         return withEndpoint(endpoint.withTokens(tokens));
     }
 
-    private ApiServerOptions withEndpoint(ServingEndpoint newEndpoint) {
-        return new ApiServerOptions(
-                name,
-                newEndpoint,
-                kubernetesVersion,
-                collectsGarbage,
-                admissions,
-                routes,
-                interceptor,
-                translations,
-                controllerFailure);
-    }
-
     public ApiServerOptions withGarbageCollection() {
-        return new ApiServerOptions(
-                name,
-                endpoint,
-                kubernetesVersion,
-                true,
-                admissions,
-                routes,
-                interceptor,
-                translations,
-                controllerFailure);
-    }
-
-    public ApiServerOptions withAdmissions(List<AdmissionCheck> checks) {
-        return new ApiServerOptions(
-                name,
-                endpoint,
-                kubernetesVersion,
-                collectsGarbage,
-                checks,
-                routes,
-                interceptor,
-                translations,
-                controllerFailure);
-    }
-
-    public ApiServerOptions withInterceptor(ResourceInterceptor newInterceptor) {
-        return new ApiServerOptions(
-                name,
-                endpoint,
-                kubernetesVersion,
-                collectsGarbage,
-                admissions,
-                routes,
-                newInterceptor,
-                translations,
-                controllerFailure);
-    }
-
-    public ApiServerOptions withTranslations(TranslationAdmission.Factory newTranslations) {
-        return new ApiServerOptions(
-                name,
-                endpoint,
-                kubernetesVersion,
-                collectsGarbage,
-                admissions,
-                routes,
-                interceptor,
-                newTranslations,
-                controllerFailure);
+        return withCollectsGarbage(true);
     }
 
     public ApiServerOptions withLivenessCheck(Supplier<Optional<String>> failure) {
-        return new ApiServerOptions(
-                name,
-                endpoint,
-                kubernetesVersion,
-                collectsGarbage,
-                admissions,
-                routes,
-                interceptor,
-                translations,
-                failure);
+        return withControllerFailure(failure);
     }
 
     /** Returns a copy that also routes paths starting with {@code prefix} to the handler. */
@@ -155,15 +89,6 @@ public record ApiServerOptions(
     public ApiServerOptions withRoutes(List<NonResourceRoute> added) {
         List<NonResourceRoute> newRoutes = new ArrayList<>(routes);
         newRoutes.addAll(added);
-        return new ApiServerOptions(
-                name,
-                endpoint,
-                kubernetesVersion,
-                collectsGarbage,
-                admissions,
-                newRoutes,
-                interceptor,
-                translations,
-                controllerFailure);
+        return with().routes(newRoutes).build();
     }
 }

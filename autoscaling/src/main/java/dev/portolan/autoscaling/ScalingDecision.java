@@ -2,6 +2,8 @@ package dev.portolan.autoscaling;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +18,7 @@ import java.util.stream.Stream;
  * @param conditions the conditions to set; of two with one type, the later counts
  * @param warnings the messages of Warning events by reason, to record if a condition changes
  */
+@RecordBuilder
 record ScalingDecision(
         int current,
         int desired,
@@ -23,7 +26,8 @@ record ScalingDecision(
         int recommendation,
         List<JsonNode> metrics,
         List<AutoscalerCondition> conditions,
-        Map<String, String> warnings) {
+        Map<String, String> warnings)
+        implements ScalingDecisionBuilder.With {
     ScalingDecision {
         metrics = List.copyOf(metrics);
         conditions = List.copyOf(conditions);
@@ -51,26 +55,13 @@ record ScalingDecision(
     }
 
     ScalingDecision with(AutoscalerCondition condition) {
-        return new ScalingDecision(
-                current,
-                desired,
-                reason,
-                recommendation,
-                metrics,
-                Stream.concat(conditions.stream(), Stream.of(condition)).toList(),
-                warnings);
-    }
-
-    ScalingDecision withMetrics(List<JsonNode> newMetrics) {
-        return new ScalingDecision(
-                current, desired, reason, recommendation, newMetrics, conditions, warnings);
+        return withConditions(Stream.concat(conditions.stream(), Stream.of(condition)).toList());
     }
 
     ScalingDecision withWarning(String warningReason, String message) {
         Map<String, String> extended = new HashMap<>(warnings);
         extended.put(warningReason, message);
-        return new ScalingDecision(
-                current, desired, reason, recommendation, metrics, conditions, extended);
+        return withWarnings(extended);
     }
 
     boolean changesCount() {

@@ -361,7 +361,7 @@ public final class ConfigReader {
     }
 
     private PortolanConfig.Storage storage() {
-        var defaults = PortolanConfig.Storage.DEFAULTS;
+        var defaults = PortolanConfig.Storage.forHeap(Runtime.getRuntime().maxMemory());
         return new PortolanConfig.Storage(
                 storageLimit("storage.namespace", defaults.namespace()),
                 storageLimit("storage.total", defaults.total()));

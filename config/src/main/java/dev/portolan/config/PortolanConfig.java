@@ -42,12 +42,25 @@ public record PortolanConfig(
      * The limits on what API clients may store in one namespace and in total.
      *
      * @param namespace the storage limit of each namespace
-     * @param total the storage limit of the whole store; raise it together with the heap
+     * @param total the storage limit of the whole store; by default 100,000 objects and 192 MiB for
+     *     each GiB of heap, up to 4 GiB
      */
     public record Storage(StorageLimit namespace, StorageLimit total) {
-        /** Limits for the default heap of 1 GiB. */
-        public static final Storage DEFAULTS =
-                new Storage(new StorageLimit(10_000, 32), new StorageLimit(100_000, 192));
+        /**
+         * The heap above which the defaults stop growing, because each snapshot writes the whole
+         * store.
+         */
+        private static final long MAX_SCALED_HEAP_MEBIBYTES = 4_096;
+
+        /** Returns the default limits. */
+        public static Storage forHeap(long heapBytes) {
+            long heapMebibytes = Math.min(heapBytes >> 20, MAX_SCALED_HEAP_MEBIBYTES);
+            return new Storage(
+                    new StorageLimit(10_000, 32),
+                    new StorageLimit(
+                            (int) (100_000 * heapMebibytes / 1_024),
+                            (int) (192 * heapMebibytes / 1_024)));
+        }
     }
 
     /**

@@ -3,6 +3,8 @@ package dev.portolan.controller;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.ResourceKey;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.time.Duration;
 import java.util.function.Function;
 
@@ -18,6 +20,7 @@ import java.util.function.Function;
  * @param batchDelay the time from a change to its reconciliation, in which further changes join it
  * @param maxBackoff the longest time between two retries
  */
+@RecordBuilder
 public record Controller<K>(
         String name,
         Function<Term, Reconciler<K>> reconcilers,
@@ -25,7 +28,8 @@ public record Controller<K>(
         Function<K, ?> partition,
         Concurrency concurrency,
         Duration batchDelay,
-        Duration maxBackoff) {
+        Duration maxBackoff)
+        implements ControllerBuilder.With<K> {
     private static final Duration DEFAULT_MAX_BACKOFF = Duration.ofMinutes(2);
 
     /**
@@ -73,17 +77,6 @@ public record Controller<K>(
     }
 
     public Controller<K> partitionedBy(Function<K, ?> group) {
-        return new Controller<>(
-                name, reconcilers, subject, group, concurrency, batchDelay, maxBackoff);
-    }
-
-    public Controller<K> withBatchDelay(Duration delay) {
-        return new Controller<>(
-                name, reconcilers, subject, partition, concurrency, delay, maxBackoff);
-    }
-
-    public Controller<K> withMaxBackoff(Duration backoff) {
-        return new Controller<>(
-                name, reconcilers, subject, partition, concurrency, batchDelay, backoff);
+        return withPartition(group);
     }
 }

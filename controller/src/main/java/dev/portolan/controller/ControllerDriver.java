@@ -175,7 +175,12 @@ final class ControllerDriver<K> {
             this.term = term;
             reconciler =
                     new GuardedReconciler<>(
-                            controller, term, ports.store(), ports.events(), errors::increment);
+                            controller,
+                            term,
+                            ports.store(),
+                            ports.events(),
+                            ports.failures(),
+                            errors::increment);
         }
 
         void run() throws InterruptedException {
@@ -186,6 +191,7 @@ final class ControllerDriver<K> {
                 dispatch();
             } finally {
                 subscriptions.forEach(ResourceStore.Subscription::close);
+                reconciler.close();
                 synchronized (ControllerDriver.this) {
                     ended = true;
                     queue.clear();
@@ -238,6 +244,7 @@ final class ControllerDriver<K> {
                     "event=reconcile-overdue controller={} object=\"{}\"",
                     controller.name(),
                     controller.subject().apply(key));
+            reconciler.fail(key, "it has not ended within its time limit");
             Objects.requireNonNull(workers.get(key)).interrupt();
         }
 

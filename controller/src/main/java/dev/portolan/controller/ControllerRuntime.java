@@ -32,10 +32,17 @@ public final class ControllerRuntime implements AutoCloseable {
             Leadership leadership,
             EventSink events,
             MeterRegistry metrics,
-            ControllerLiveness liveness) {
-        /** Creates ports whose metrics and liveness nothing reads. */
+            ControllerLiveness liveness,
+            ControllerFailures failures) {
+        /** Creates ports whose metrics, liveness and failures nothing reads. */
         public Ports(ResourceStore store, Leadership leadership, EventSink events) {
-            this(store, leadership, events, new SimpleMeterRegistry(), new ControllerLiveness());
+            this(
+                    store,
+                    leadership,
+                    events,
+                    new SimpleMeterRegistry(),
+                    new ControllerLiveness(),
+                    new ControllerFailures());
         }
     }
 

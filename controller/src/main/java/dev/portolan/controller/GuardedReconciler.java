@@ -6,6 +6,7 @@ import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
@@ -22,6 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
@@ -39,17 +42,26 @@ final class GuardedReconciler<K> {
     private final ResourceStore store;
     private final SkippedObjectReporter skipped;
     private final Runnable onError;
+    private final ControllerFailures failures;
+
+    /** The keys that this instance has added to {@link #failures}. */
+    private final Set<K> failing = ConcurrentHashMap.newKeySet();
+
+    /** Guarded by this. */
+    private boolean closed;
 
     GuardedReconciler(
             Controller<K> controller,
             Term term,
             ResourceStore store,
             EventSink events,
+            ControllerFailures failures,
             Runnable onError) {
         this.controller = controller;
         this.reconciler = controller.reconcilers().apply(term);
         this.store = store;
         this.onError = onError;
+        this.failures = failures;
         skipped =
                 new SkippedObjectReporter(
                         events,
@@ -100,17 +112,45 @@ final class GuardedReconciler<K> {
             for (List<Write> batch : Lists.partition(result.writes(), BATCH_SIZE)) {
                 if (!tryWriteTogether(batch)) {
                     for (Write write : batch) {
-                        allWritten &= !Thread.currentThread().isInterrupted() && tryWrite(write);
+                        allWritten &=
+                                !Thread.currentThread().isInterrupted() && tryWrite(key, write);
                     }
                 }
             }
-            return allWritten ? result : result.retried();
+            if (!allWritten) {
+                return result.retried();
+            }
+            recover(key);
+            return result;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
-            report(controller.subject().apply(key), e);
+            report(key, controller.subject().apply(key), e);
         }
         return ReconcileResult.RETRY;
+    }
+
+    /** Shows a key as failing, until a reconciliation of it succeeds. */
+    synchronized void fail(K key, String problem) {
+        if (!closed && failing.add(key)) {
+            failures.add(controller.name(), key, controller.subject().apply(key), problem);
+        }
+    }
+
+    private void recover(K key) {
+        if (failing.contains(key)) {
+            synchronized (this) {
+                if (failing.remove(key)) {
+                    failures.remove(controller.name(), key, controller.subject().apply(key));
+                }
+            }
+        }
+    }
+
+    /** Withdraws this instance's failures. The next one finds those that last. */
+    synchronized void close() {
+        closed = true;
+        List.copyOf(failing).forEach(this::recover);
     }
 
     /** Returns false if nothing was written, and the writes must be tried one by one. */
@@ -130,17 +170,17 @@ final class GuardedReconciler<K> {
         }
     }
 
-    private boolean tryWrite(Write write) {
+    private boolean tryWrite(K key, Write write) {
         try {
             return store.write(write) instanceof WriteOutcome.Written;
         } catch (StoreException e) {
-            report(write.key(), e);
+            report(key, write.key(), e);
             return false;
         }
     }
 
     /** An outage of the store or of a member is no fault of the object, so it gets no event. */
-    private void report(ResourceKey subject, RuntimeException cause) {
+    private void report(K key, ResourceKey subject, RuntimeException cause) {
         if (Thread.currentThread().isInterrupted()) {
             return;
         }
@@ -153,6 +193,11 @@ final class GuardedReconciler<K> {
                     subject,
                     cause.getMessage());
         } else {
+            fail(
+                    key,
+                    cause instanceof DocumentException
+                            ? String.valueOf(cause.getMessage())
+                            : cause.toString());
             store.get(subject, ReadConsistency.LOCAL)
                     .ifPresentOrElse(
                             object -> skipped.report(object, cause),

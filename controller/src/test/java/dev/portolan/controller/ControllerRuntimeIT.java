@@ -11,7 +11,9 @@ import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.control.store.log.LeadershipNotifier;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -19,11 +21,16 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /** Tests the live driver's terms, threads and metrics. */
 class ControllerRuntimeIT {
@@ -87,6 +94,44 @@ class ControllerRuntimeIT {
     }
 
     @Test
+    void aFailingKeyShowsInAConditionOfItsNamespaceUntilItRecovers() {
+        ResourceKey shop = ResourceKey.of(ResourceType.NAMESPACES, "shop");
+        store.write(List.of(creationOf(shop), creationOf(WEB)));
+        var broken = new AtomicBoolean(true);
+        var ports =
+                new ControllerRuntime.Ports(
+                        store, Leadership.always(new Term(1)), (_, _, _, _) -> {});
+        Supplier<String> conditions =
+                () ->
+                        store.get(shop, ReadConsistency.LOCAL)
+                                .orElseThrow()
+                                .content()
+                                .at("status", "conditions")
+                                .toString();
+        Controller<ResourceKey> failing =
+                controller(_ -> {
+                    if (broken.get()) {
+                        throw new IllegalStateException("a bug");
+                    }
+                    return ReconcileResult.DONE;
+                });
+
+        try (var _ =
+                ControllerRuntime.start(
+                        ports,
+                        List.of(
+                                failing,
+                                ports.failures()
+                                        .controller(store, InstantSource.fixed(Instant.EPOCH))))) {
+            await().untilAsserted(() ->
+                    assertThat(conditions.get())
+                            .contains(ControllerFailures.CONDITION, WEB.toString(), "a bug"));
+            broken.set(false);
+            await().atMost(Duration.ofSeconds(30)).until(() -> conditions.get().isEmpty());
+        }
+    }
+
+    @Test
     void aReconcilerThatCannotStartIsCreatedAgain() {
         leadership.set(Optional.of(new Term(1)));
         store.write(creationOf(WEB));
@@ -109,7 +154,12 @@ class ControllerRuntimeIT {
     private ControllerRuntime start(Controller<?> controller) {
         return ControllerRuntime.start(
                 new ControllerRuntime.Ports(
-                        store, leadership, (_, _, _, _) -> {}, metrics, new ControllerLiveness()),
+                        store,
+                        leadership,
+                        (_, _, _, _) -> {},
+                        metrics,
+                        new ControllerLiveness(),
+                        new ControllerFailures()),
                 List.of(controller));
     }
 

@@ -80,7 +80,9 @@ public final class VirtualTimeDriver {
         private Map<ResourceKey, StoredObject> seen = Map.of();
 
         Session(Controller<K> controller, Term term, EventSink events) {
-            reconciler = new GuardedReconciler<>(controller, term, store, events, () -> {});
+            reconciler =
+                    new GuardedReconciler<>(
+                            controller, term, store, events, new ControllerFailures(), () -> {});
             queue = new ReconcileQueue<>(controller);
             var _ = reconciler.subscribe(key -> queue.add(key, nowNanos));
         }

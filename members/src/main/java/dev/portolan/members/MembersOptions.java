@@ -1,5 +1,7 @@
 package dev.portolan.members;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.time.Duration;
 
 /**
@@ -17,6 +19,7 @@ import java.time.Duration;
  * @param autoscalingPeriod the time between two passes over all autoscalers and scaling schedules
  * @param maxConcurrentWrites the maximum number of writes in flight to one member
  */
+@RecordBuilder
 public record MembersOptions(
         Duration heartbeatTimeout,
         Duration probeInterval,
@@ -27,7 +30,8 @@ public record MembersOptions(
         Duration probationPeriod,
         Duration autoscalingPeriod,
         int maxConcurrentWrites,
-        InventoryOptions inventory) {
+        InventoryOptions inventory)
+        implements MembersOptionsBuilder.With {
     public static final MembersOptions DEFAULTS =
             new MembersOptions(
                     Duration.ofSeconds(30),
@@ -73,31 +77,6 @@ public record MembersOptions(
     /** Returns a copy with a different heartbeat timeout and probe interval. */
     public MembersOptions withFailureDetection(
             Duration newHeartbeatTimeout, Duration newProbeInterval) {
-        return new MembersOptions(
-                newHeartbeatTimeout,
-                newProbeInterval,
-                requestTimeout,
-                initialBackoff,
-                maxBackoff,
-                resyncInterval,
-                probationPeriod,
-                autoscalingPeriod,
-                maxConcurrentWrites,
-                inventory);
-    }
-
-    /** Returns a copy with different inventory names. */
-    public MembersOptions withInventory(InventoryOptions newInventory) {
-        return new MembersOptions(
-                heartbeatTimeout,
-                probeInterval,
-                requestTimeout,
-                initialBackoff,
-                maxBackoff,
-                resyncInterval,
-                probationPeriod,
-                autoscalingPeriod,
-                maxConcurrentWrites,
-                newInventory);
+        return with().heartbeatTimeout(newHeartbeatTimeout).probeInterval(newProbeInterval).build();
     }
 }

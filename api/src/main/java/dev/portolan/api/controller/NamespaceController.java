@@ -18,9 +18,10 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 
 import java.time.Duration;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -29,20 +30,40 @@ import java.util.stream.Stream;
  * cannot: a controller may write to the namespace after the last sweep, or remove the last
  * finalizer without the API.
  */
-record NamespaceController(ResourceStore store, ApiHttpHandler.Router api)
-        implements Reconciler<ResourceKey> {
-    /** The time between two attempts, and before the first. */
+final class NamespaceController implements Reconciler<ResourceKey> {
+    /** The time in which changes join one attempt. */
     static final Duration INTERVAL = Duration.ofSeconds(1);
 
+    private final ResourceStore store;
+    private final ApiHttpHandler.Router api;
+
+    /** Used only by {@link #observe}. */
+    private final Set<Namespace> terminating = new HashSet<>();
+
+    NamespaceController(ResourceStore store, ApiHttpHandler.Router api) {
+        this.store = store;
+        this.api = api;
+    }
+
     @Override
-    public List<ResourceType> types() {
-        return List.of(ResourceType.NAMESPACES);
+    public boolean watchesAllTypes() {
+        return true;
     }
 
     @Override
     public void observe(WatchEvent event, Consumer<ResourceKey> enqueue) {
-        if (isTerminating(event.object())) {
-            enqueue.accept(event.object().key());
+        ResourceKey key = event.object().key();
+        Namespace namespace = key.namespace();
+        if (key.type().equals(ResourceType.NAMESPACES)) {
+            namespace = Namespace.of(key.name());
+            if (event.type() != WatchEvent.Type.DELETED && isTerminating(event.object())) {
+                terminating.add(namespace);
+            } else {
+                terminating.remove(namespace);
+            }
+        }
+        if (terminating.contains(namespace)) {
+            enqueue.accept(ResourceKey.of(ResourceType.NAMESPACES, namespace.name()));
         }
     }
 
@@ -50,11 +71,8 @@ record NamespaceController(ResourceStore store, ApiHttpHandler.Router api)
     public ReconcileResult reconcile(ResourceKey key) {
         Optional<StoredObject> namespace =
                 store.get(key, ReadConsistency.LOCAL).filter(NamespaceController::isTerminating);
-        if (namespace.isEmpty()) {
-            return ReconcileResult.DONE;
-        }
-        return isHeld(namespace.get()) || delete(namespace.get())
-                ? ReconcileResult.after(INTERVAL)
+        return namespace.isEmpty() || isHeld(namespace.get()) || delete(namespace.get())
+                ? ReconcileResult.DONE
                 : ReconcileResult.RETRY;
     }
 

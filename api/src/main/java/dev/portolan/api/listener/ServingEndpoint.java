@@ -7,6 +7,8 @@ import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.ServingCertificates;
 import dev.portolan.api.security.TlsKeySelector;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,6 +25,7 @@ import java.util.List;
  * @param flowControl the per-user limits; all endpoints of a node share one instance
  * @param tracer the hook around each request handler
  */
+@RecordBuilder
 public record ServingEndpoint(
         String host,
         int port,
@@ -30,7 +33,8 @@ public record ServingEndpoint(
         List<String> serverNames,
         EndpointSecurity security,
         FlowControl flowControl,
-        RequestTracer tracer) {
+        RequestTracer tracer)
+        implements ServingEndpointBuilder.With {
     public ServingEndpoint {
         serverNames = List.copyOf(serverNames);
     }
@@ -47,10 +51,6 @@ public record ServingEndpoint(
                 RequestTracer.NONE);
     }
 
-    public ServingEndpoint withServerNames(List<String> names) {
-        return new ServingEndpoint(host, port, authority, names, security, flowControl, tracer);
-    }
-
     public ServingEndpoint withTokens(BearerTokens tokens) {
         return withSecurity(
                 new EndpointSecurity(
@@ -59,21 +59,6 @@ public record ServingEndpoint(
                         security.serviceAccounts(),
                         security.certificate(),
                         security.audit()));
-    }
-
-    public ServingEndpoint withSecurity(EndpointSecurity newSecurity) {
-        return new ServingEndpoint(
-                host, port, authority, serverNames, newSecurity, flowControl, tracer);
-    }
-
-    public ServingEndpoint withFlowControl(FlowControl sharedFlowControl) {
-        return new ServingEndpoint(
-                host, port, authority, serverNames, security, sharedFlowControl, tracer);
-    }
-
-    public ServingEndpoint withTracer(RequestTracer newTracer) {
-        return new ServingEndpoint(
-                host, port, authority, serverNames, security, flowControl, newTracer);
     }
 
     /**

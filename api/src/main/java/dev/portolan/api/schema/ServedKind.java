@@ -9,6 +9,8 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +31,7 @@ import java.util.stream.Stream;
  * @param description the summary that {@code kubectl explain} shows
  * @param applied present if an applied CustomResourceDefinition defines the kind
  */
+@RecordBuilder
 public record ServedKind(
         ResourceType type,
         String version,
@@ -42,7 +45,8 @@ public record ServedKind(
         String definitionName,
         String description,
         Schema schema,
-        Optional<AppliedVersion> applied) {
+        Optional<AppliedVersion> applied)
+        implements ServedKindBuilder.With {
 
     /** The source of a kind's schema, which determines patching and defaulting. */
     public enum Origin {
@@ -102,28 +106,7 @@ public record ServedKind(
 
     /** Returns a copy with one more printer column. */
     public ServedKind withColumn(PrinterColumn column) {
-        return with(origin, Stream.concat(columns.stream(), Stream.of(column)).toList());
-    }
-
-    ServedKind withOrigin(Origin newOrigin) {
-        return with(newOrigin, columns);
-    }
-
-    private ServedKind with(Origin newOrigin, List<PrinterColumn> newColumns) {
-        return new ServedKind(
-                type,
-                version,
-                kind,
-                names,
-                namespaced,
-                newOrigin,
-                hasStatus,
-                scale,
-                newColumns,
-                definitionName,
-                description,
-                schema,
-                applied);
+        return withColumns(Stream.concat(columns.stream(), Stream.of(column)).toList());
     }
 
     public String group() {

@@ -15,7 +15,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.propagation.apply.DesiredObject;
-import dev.portolan.propagation.apply.DesiredObjectBuilder;
+import dev.portolan.propagation.apply.DesiredObjectFactory;
 import dev.portolan.propagation.apply.MemberReplicaCounts;
 import dev.portolan.propagation.apply.PlacedWorkload;
 import dev.portolan.propagation.apply.WorkloadMoveRule;
@@ -101,7 +101,7 @@ final class FleetModel {
         Instant now = clock.now();
         List<Placement> placements = placements();
         Map<ResourceKey, DesiredObject> intents =
-                new DesiredObjectBuilder(store.state()::get)
+                new DesiredObjectFactory(store.state()::get)
                         .buildAll(
                                 placements.stream()
                                         .map(placement -> PlacedWorkload.of(placement, List.of()))

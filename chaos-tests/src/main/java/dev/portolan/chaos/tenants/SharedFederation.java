@@ -35,9 +35,9 @@ import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 
 /**
- * Three daemon processes with the default heap and limits, two simulated members, and two tenants.
- * Each tenant has the role {@code edit} in a namespace of its name. The working directory must be a
- * built checkout.
+ * Three daemon processes with a heap of 1 GiB each and the default limits, two simulated members,
+ * and two tenants. Each tenant has the role {@code edit} in a namespace of its name. The working
+ * directory must be a built checkout.
  */
 final class SharedFederation implements AutoCloseable {
     static final String ATTACKER = "attacker";
@@ -167,7 +167,8 @@ final class SharedFederation implements AutoCloseable {
                                         tokens,
                                         grpcPort(node)));
         var daemon = new ProcessBuilder("./portolan", "daemon", "--config", settings.toString());
-        daemon.environment().remove("PORTOLAN_HEAP");
+        // The default would size each of the three nodes for the whole machine.
+        daemon.environment().put("PORTOLAN_HEAP", "1g");
         daemon.environment().put("PORTOLAN_BUILD", "never");
         return daemon.redirectErrorStream(true)
                 .redirectOutput(directory.resolve("n" + node + ".log").toFile())

@@ -49,7 +49,7 @@ record ReplicaPreference(
 
     ReplicaPreference {
         clusters =
-                clusters == null || clusters.isEmpty()
+                clusters.isEmpty()
                         ? Map.of(OTHERS, new Share(0, Optional.empty(), 1))
                         : Map.copyOf(clusters);
     }

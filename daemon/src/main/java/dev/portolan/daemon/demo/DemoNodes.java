@@ -177,7 +177,7 @@ final class DemoNodes {
                         HISTORY_MEGABYTES,
                         REQUESTS_PER_CLIENT,
                         Optional.empty()),
-                PortolanConfig.Storage.DEFAULTS,
+                PortolanConfig.Storage.forHeap(Runtime.getRuntime().maxMemory()),
                 new PortolanConfig.Api(
                         loopback(wellKnown ? 8443 : 0), files.pki(), serverNames, List.of()),
                 new PortolanConfig.Grpc(loopback(wellKnown ? 8444 : 0)),

@@ -229,6 +229,7 @@ final class LeaderLoops implements AutoCloseable {
         List<Controller<?>> controllers = new ArrayList<>(members.controllers());
         controllers.addAll(ReplicationControllers.of(volumes, environment.timing().replication()));
         controllers.add(GlobalNameStatusController.of(store, clock));
+        controllers.add(telemetry.controllerPorts().failures().controller(store, clock));
         controllers.add(
                 RebalanceController.of(store, control.committer(), events, rebalanceAdvice, clock));
         return controllers;

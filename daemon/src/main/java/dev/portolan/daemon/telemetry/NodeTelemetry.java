@@ -6,6 +6,7 @@ import dev.portolan.api.listener.ServingEndpoint;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.control.engines.ControlNode;
 import dev.portolan.control.store.InterceptedStore;
+import dev.portolan.controller.ControllerFailures;
 import dev.portolan.controller.ControllerLiveness;
 import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.model.control.EventSink;
@@ -37,6 +38,7 @@ public final class NodeTelemetry implements AutoCloseable {
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final PlacementMetrics placement = new PlacementMetrics(registry);
     private final ControllerLiveness liveness = new ControllerLiveness();
+    private final ControllerFailures failures = new ControllerFailures();
     private final ControlNode control;
     private final Optional<NodeTraces> traces;
     private final MemberWriteMetrics memberWrites;
@@ -131,7 +133,7 @@ public final class NodeTelemetry implements AutoCloseable {
     /** Returns the ports under which controllers run and are measured. */
     public ControllerRuntime.Ports controllerPorts() {
         return new ControllerRuntime.Ports(
-                control.store(), control.leadership(), events(), registry, liveness);
+                control.store(), control.leadership(), events(), registry, liveness, failures);
     }
 
     public MemberWriteObserver memberWrites() {

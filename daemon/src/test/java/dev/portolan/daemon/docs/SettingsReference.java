@@ -95,7 +95,7 @@ final class SettingsReference {
                         new String[] {
                             code(key),
                             typeName,
-                            isSection ? "" : format(value),
+                            isSection || key.startsWith("storage.total.") ? "" : format(value),
                             description(component)
                         });
             }

@@ -4,6 +4,8 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.service.ExportConflicts;
 import dev.portolan.model.service.ServicePort;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +21,7 @@ import java.util.function.UnaryOperator;
  * @param importIps the ServiceImport's IPs in each importing member
  * @param conflicts the properties on which the exports disagree
  */
+@RecordBuilder
 public record ImportedService(
         ServiceName name,
         ImportType type,
@@ -26,7 +29,8 @@ public record ImportedService(
         List<ServicePort> ports,
         List<ServiceExporter> exporters,
         Map<ClusterName, List<String>> importIps,
-        List<ExportConflicts.Conflict> conflicts) {
+        List<ExportConflicts.Conflict> conflicts)
+        implements ImportedServiceBuilder.With {
     public ImportedService {
         ports = List.copyOf(ports);
         exporters = List.copyOf(exporters);
@@ -36,27 +40,14 @@ public record ImportedService(
 
     /** Returns a copy with only the exporters in the given members. */
     public ImportedService restrictedTo(Set<ClusterName> members) {
-        return new ImportedService(
-                name,
-                type,
-                answerGateways,
-                ports,
+        return withExporters(
                 exporters.stream()
                         .filter(exporter -> members.contains(exporter.cluster()))
-                        .toList(),
-                importIps,
-                conflicts);
+                        .toList());
     }
 
     public ImportedService mapExporters(UnaryOperator<ServiceExporter> mapper) {
-        return new ImportedService(
-                name,
-                type,
-                answerGateways,
-                ports,
-                exporters.stream().map(mapper).toList(),
-                importIps,
-                conflicts);
+        return withExporters(exporters.stream().map(mapper).toList());
     }
 
     /**

@@ -6,8 +6,6 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ConnectionMode;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
-import dev.portolan.model.cluster.MemberPort;
-import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
@@ -23,7 +21,6 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -39,7 +36,7 @@ import java.util.stream.Collectors;
  * The connections to all member clusters. A connection is reopened when the endpoint or credentials
  * change, and closed when the MemberCluster is deleted. Thread-safe.
  */
-public final class MemberConnectionRegistry implements MemberPort, AutoCloseable {
+public final class MemberConnectionRegistry implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberConnectionRegistry.class);
 
     private final ResourceStore store;
@@ -242,30 +239,6 @@ public final class MemberConnectionRegistry implements MemberPort, AutoCloseable
 
     public Optional<Entry> find(ClusterName member) {
         return Optional.ofNullable(entries.get(member));
-    }
-
-    @Override
-    public Optional<Document> get(ClusterName member, ResourceKey key) {
-        return connection(member).get(key);
-    }
-
-    @Override
-    public List<Document> list(
-            ClusterName member,
-            ResourceType type,
-            Namespace namespace,
-            Map<String, String> labels) {
-        return connection(member).list(type, namespace, labels);
-    }
-
-    @Override
-    public Document apply(ClusterName member, Document object, Term term) {
-        return connection(member).apply(object, term, MemberConnection.WriteGuard.NONE);
-    }
-
-    @Override
-    public void delete(ClusterName member, ResourceKey key, Term term) {
-        connection(member).delete(key, term, MemberConnection.WriteGuard.NONE);
     }
 
     /**

@@ -33,8 +33,7 @@ public final class PullProtocol {
     record Registration(
             String joinToken, String publicKey, String memberAuthority, String memberToken) {
         Registration {
-            joinToken = joinToken == null ? "" : joinToken;
-            if (publicKey == null || memberAuthority == null || memberToken == null) {
+            if (publicKey.isEmpty() || memberAuthority.isEmpty() || memberToken.isEmpty()) {
                 throw new IllegalArgumentException(
                         "a registration needs publicKey, memberAuthority and memberToken");
             }

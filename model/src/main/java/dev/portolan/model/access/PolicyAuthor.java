@@ -1,7 +1,6 @@
 package dev.portolan.model.access;
 
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
 
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +19,7 @@ public record PolicyAuthor(String user, List<String> groups) implements UserInfo
     public static final String TAKE_OVER_ANNOTATION = "portolan.dev/take-over";
 
     public PolicyAuthor {
-        groups = Json.listOrEmpty(groups);
+        groups = List.copyOf(groups);
     }
 
     /** Returns a policy's author; empty if it was not written through the API server. */

@@ -1,12 +1,9 @@
 package dev.portolan.model.access;
 
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
-
-import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Optional;
@@ -17,15 +14,15 @@ public record RbacBinding(List<Subject> subjects, RoleRef roleRef) {
         if (roleRef == null) {
             throw new IllegalArgumentException("a binding needs a roleRef");
         }
-        subjects = Json.listOrEmpty(subjects);
+        subjects = List.copyOf(subjects);
     }
 
     public static RbacBinding read(Document object) {
         return object.decodeCached(RbacBinding.class, binding -> binding.read(RbacBinding.class));
     }
 
-    private static void requireKindAndName(@Nullable String kind, @Nullable String name) {
-        if (kind == null || name == null) {
+    private static void requireKindAndName(String kind, String name) {
+        if (kind.isEmpty() || name.isEmpty()) {
             throw new IllegalArgumentException("needs a kind and a name");
         }
     }

@@ -2,7 +2,6 @@ package dev.portolan.model.access;
 
 import dev.portolan.model.policy.LabelSelector;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
 
 import java.util.List;
 import java.util.Map;
@@ -15,7 +14,7 @@ import java.util.Optional;
  */
 public record RbacRole(List<RbacRule> rules, Optional<AggregationRule> aggregationRule) {
     public RbacRole {
-        rules = Json.listOrEmpty(rules);
+        rules = List.copyOf(rules);
     }
 
     /**
@@ -32,7 +31,7 @@ public record RbacRole(List<RbacRule> rules, Optional<AggregationRule> aggregati
     /** Selects the ClusterRoles whose labels match any of the selectors. */
     public record AggregationRule(List<LabelSelector> clusterRoleSelectors) {
         public AggregationRule {
-            clusterRoleSelectors = Json.listOrEmpty(clusterRoleSelectors);
+            clusterRoleSelectors = List.copyOf(clusterRoleSelectors);
         }
 
         boolean selects(Map<String, String> labels) {

@@ -2,7 +2,6 @@ package dev.portolan.model.access;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 
 import java.util.List;
@@ -29,11 +28,11 @@ public record RbacRule(
     private static final String WILDCARD = "*";
 
     public RbacRule {
-        verbs = Json.listOrEmpty(verbs);
-        apiGroups = Json.listOrEmpty(apiGroups);
-        resources = Json.listOrEmpty(resources);
-        resourceNames = Json.listOrEmpty(resourceNames);
-        nonResourceUrls = Json.listOrEmpty(nonResourceUrls);
+        verbs = List.copyOf(verbs);
+        apiGroups = List.copyOf(apiGroups);
+        resources = List.copyOf(resources);
+        resourceNames = List.copyOf(resourceNames);
+        nonResourceUrls = List.copyOf(nonResourceUrls);
     }
 
     public boolean allows(AccessRequest request) {

@@ -13,16 +13,12 @@ public record AgentStatus(Gateway probe, String dnsError) {
 
     public AgentStatus {
         if (probe == null
-                || probe.address() == null
                 || !probe.address().matches("[0-9A-Fa-f.:]{2,45}")
                 || probe.port() < 1
                 || probe.port() > 65_535) {
             throw new IllegalArgumentException(
                     "probe needs an IP address and a port from 1 to 65535");
         }
-        dnsError =
-                dnsError == null
-                        ? ""
-                        : dnsError.substring(0, Math.min(dnsError.length(), MAX_ERROR_LENGTH));
+        dnsError = dnsError.substring(0, Math.min(dnsError.length(), MAX_ERROR_LENGTH));
     }
 }

@@ -3,7 +3,7 @@ package dev.portolan.model.cluster;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -77,28 +77,23 @@ public record MemberCluster(
             boolean suspend,
             List<NodeGroup> nodeGroups) {
         public Spec {
-            nodeGroups = Json.listOrEmpty(nodeGroups);
+            nodeGroups = List.copyOf(nodeGroups);
             if (nodeGroups.size() > NodeGroup.MAX_GROUPS) {
                 throw new IllegalArgumentException(
                         "a member may have at most " + NodeGroup.MAX_GROUPS + " nodeGroups");
             }
-            endpoint = endpoint == null ? "" : endpoint;
             if (endpoint.isEmpty() && credentialsRef.isEmpty()) {
                 throw new IllegalArgumentException(
                         "a member needs an endpoint, such as https://10.0.0.1:6443, or a"
                                 + " credentialsRef to a Secret with a kubeconfig");
             }
-            provider = provider == null ? "" : provider;
-            region = region == null ? "" : region;
-            zones = Json.listOrEmpty(zones);
-            taints = Json.listOrEmpty(taints);
-            storageClasses = Json.mapOrEmpty(storageClasses);
-            networks = Json.listOrEmpty(networks);
+            zones = List.copyOf(zones);
+            taints = List.copyOf(taints);
+            storageClasses = ImmutableCopy.of(storageClasses);
+            networks = List.copyOf(networks);
             costPerCoreHour = requireNonNegative("costPerCoreHour", costPerCoreHour);
             carbonIntensity = requireNonNegative("carbonIntensity", carbonIntensity);
-            podNetwork = podNetwork == null ? "" : podNetwork;
             mode = mode == null ? ConnectionMode.Push : mode;
-            volumeGateImage = volumeGateImage == null ? "" : volumeGateImage;
         }
 
         /** Creates the spec of a member in push mode, without cost or pod network. */
@@ -206,21 +201,18 @@ public record MemberCluster(
                         Optional.empty());
 
         public Status {
-            conditions = Json.listOrEmpty(conditions);
-            kubernetesVersion = kubernetesVersion == null ? "" : kubernetesVersion;
-            apis = apis == null ? Set.of() : Set.copyOf(apis);
-            nodeShapes = Json.listOrEmpty(nodeShapes);
+            conditions = List.copyOf(conditions);
+            apis = Set.copyOf(apis);
+            nodeShapes = List.copyOf(nodeShapes);
             allocatable = allocatable == null ? ResourceVector.ZERO : allocatable;
             foreign = foreign == null ? ResourceVector.ZERO : foreign;
-            storage = Json.listOrEmpty(storage);
-            latency = Json.listOrEmpty(latency);
-            unreachable = Json.listOrEmpty(unreachable);
-            clusterId = clusterId == null ? "" : clusterId;
-            endpoint = endpoint == null ? "" : endpoint;
-            nodePools = Json.listOrEmpty(nodePools);
+            storage = List.copyOf(storage);
+            latency = List.copyOf(latency);
+            unreachable = List.copyOf(unreachable);
+            nodePools = List.copyOf(nodePools);
             adoptable = adoptable == null ? Optional.empty() : adoptable.map(Map::copyOf);
-            appliedTypes = Json.listOrEmpty(appliedTypes);
-            volumeClaims = Json.mapOrEmpty(volumeClaims);
+            appliedTypes = List.copyOf(appliedTypes);
+            volumeClaims = ImmutableCopy.of(volumeClaims);
         }
 
         /** Creates the status of a member that reaches all others and has no agent status. */

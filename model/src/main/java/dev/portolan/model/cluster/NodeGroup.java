@@ -1,7 +1,7 @@
 package dev.portolan.model.cluster;
 
 import dev.portolan.model.quantity.ResourceVector;
-import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ImmutableCopy;
 
 import java.util.HashMap;
 import java.util.List;
@@ -31,11 +31,11 @@ public record NodeGroup(
     private static final ResourceVector DEFAULT_PODS = ResourceVector.parse(Map.of("pods", "110"));
 
     public NodeGroup {
-        labels = Json.mapOrEmpty(labels);
-        taints = Json.listOrEmpty(taints);
+        labels = ImmutableCopy.of(labels);
+        taints = List.copyOf(taints);
         allocatable = allocatable == null ? ResourceVector.ZERO : allocatable;
         allocatable = allocatable.pods() == 0 ? allocatable.plus(DEFAULT_PODS) : allocatable;
-        require(name != null && !name.isEmpty(), "a name");
+        require(!name.isEmpty(), "a name");
         require(!labels.isEmpty(), "labels that identify its nodes");
         require(maxNodes >= 0 && maxNodes <= MAX_NODES, "maxNodes from 0 to " + MAX_NODES);
         require(

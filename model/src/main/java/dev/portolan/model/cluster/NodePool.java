@@ -1,6 +1,6 @@
 package dev.portolan.model.cluster;
 
-import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ImmutableCopy;
 
 import java.util.List;
 import java.util.Map;
@@ -28,9 +28,9 @@ public record NodePool(
     public static final NodePool UNKNOWN = new NodePool(Map.of(), Map.of(), true, List.of());
 
     public NodePool {
-        labels = Json.mapOrEmpty(labels);
-        mixedLabels = Json.mapOrEmpty(mixedLabels);
-        taints = Json.listOrEmpty(taints);
+        labels = ImmutableCopy.of(labels);
+        mixedLabels = ImmutableCopy.of(mixedLabels);
+        taints = List.copyOf(taints);
     }
 
     /** Returns a shape's pool, or {@link #UNKNOWN} if it is not among the pools. */

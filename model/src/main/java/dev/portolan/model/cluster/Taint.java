@@ -24,7 +24,7 @@ public record Taint(String key, String value, Effect effect) {
     }
 
     public Taint {
-        if (key == null || key.isEmpty()) {
+        if (key.isEmpty()) {
             throw new IllegalArgumentException("a taint needs a key");
         }
         value = orEmpty(value);

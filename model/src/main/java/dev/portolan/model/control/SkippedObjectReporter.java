@@ -36,15 +36,6 @@ public final class SkippedObjectReporter {
         this.log = log;
     }
 
-    /** Runs the work on one object, and reports its failure instead of throwing it. */
-    public void runIsolated(StoredObject object, Runnable work) {
-        try {
-            work.run();
-        } catch (RuntimeException e) {
-            report(object, e);
-        }
-    }
-
     /** Reports a failure, unless it equals the object's previous one. */
     public void report(StoredObject object, RuntimeException cause) {
         String message =

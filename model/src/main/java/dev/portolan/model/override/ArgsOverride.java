@@ -3,8 +3,6 @@ package dev.portolan.model.override;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.model.resource.Json;
-
 import java.util.List;
 import java.util.Optional;
 
@@ -17,8 +15,8 @@ import java.util.Optional;
  */
 public record ArgsOverride(Optional<String> container, List<String> add, List<String> remove) {
     public ArgsOverride {
-        add = Json.listOrEmpty(add);
-        remove = Json.listOrEmpty(remove);
+        add = List.copyOf(add);
+        remove = List.copyOf(remove);
         if (add.isEmpty() && remove.isEmpty()) {
             throw new IllegalArgumentException("set add or remove");
         }

@@ -27,7 +27,7 @@ public record EnvOverride(
         Optional<Document> valueFrom,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean remove) {
     public EnvOverride {
-        if (name == null || name.isEmpty()) {
+        if (name.isEmpty()) {
             throw new IllegalArgumentException("an environment variable needs a name");
         }
         if (Stream.of(value, valueExpression, valueFrom).filter(Optional::isPresent).count()

@@ -2,7 +2,7 @@ package dev.portolan.model.override;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.LabelSyntax;
 
 import java.util.List;
@@ -22,8 +22,8 @@ public record MetadataOverride(Map<String, String> set, List<String> remove) {
             Set.of("portolan.dev/answer", "portolan.dev/drained");
 
     public MetadataOverride {
-        set = Json.mapOrEmpty(set);
-        remove = Json.listOrEmpty(remove);
+        set = ImmutableCopy.of(set);
+        remove = List.copyOf(remove);
         Stream.concat(set.keySet().stream(), remove.stream()).forEach(MetadataOverride::checkKey);
     }
 

@@ -1,5 +1,7 @@
 package dev.portolan.model.override;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -22,7 +24,7 @@ import java.util.regex.Pattern;
  */
 public record PatchOperation(
         String op,
-        String path,
+        @JsonSetter(nulls = Nulls.SET) String path,
         Optional<String> from,
         Optional<JsonNode> value,
         Optional<ValueExpression> valueExpression) {
@@ -34,8 +36,7 @@ public record PatchOperation(
             Pattern.compile("(/(apiVersion|kind|status|metadata)(/.*)?)?", Pattern.DOTALL);
 
     public PatchOperation {
-        if (op == null
-                || path == null
+        if (path == null
                 || !(WITH_VALUE.contains(op) || WITH_SOURCE.contains(op) || op.equals("remove"))) {
             throw new IllegalArgumentException(
                     "an operation needs a path and an op: add, remove, replace, move, copy or"

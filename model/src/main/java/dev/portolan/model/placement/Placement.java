@@ -5,7 +5,6 @@ import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -75,10 +74,9 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             Instant madeAt,
             int turn) {
         public Spec {
-            policy = policy == null ? "" : policy;
             request = request == null ? ResourceVector.ZERO : request;
-            clusters = Json.listOrEmpty(clusters);
-            dependencies = Json.listOrEmpty(dependencies);
+            clusters = List.copyOf(clusters);
+            dependencies = List.copyOf(dependencies);
             basedOn = basedOn == null ? Revision.ZERO : basedOn;
             madeAt = madeAt == null ? Instant.EPOCH : madeAt;
         }
@@ -117,8 +115,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
      */
     public record Dependency(String group, String plural, String name, List<ClusterName> clusters) {
         public Dependency {
-            group = group == null ? "" : group;
-            clusters = Json.listOrEmpty(clusters);
+            clusters = List.copyOf(clusters);
         }
 
         public Dependency(String group, String plural, String name) {
@@ -169,18 +166,14 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
         public static final int MAX_HISTORY_ENTRIES = 10;
 
         public Status {
-            conditions = Json.listOrEmpty(conditions);
-            reason = reason == null ? "" : reason;
-            verdicts = Json.listOrEmpty(verdicts);
-            refusals =
-                    refusals == null
-                            ? Map.of()
-                            : Collections.unmodifiableMap(new TreeMap<>(refusals));
-            clusters = Json.listOrEmpty(clusters);
-            history = Json.listOrEmpty(history);
-            nominated = Json.listOrEmpty(nominated);
-            opinions = Json.listOrEmpty(opinions);
-            retainedVolumes = Json.listOrEmpty(retainedVolumes);
+            conditions = List.copyOf(conditions);
+            verdicts = List.copyOf(verdicts);
+            refusals = Collections.unmodifiableMap(new TreeMap<>(refusals));
+            clusters = List.copyOf(clusters);
+            history = List.copyOf(history);
+            nominated = List.copyOf(nominated);
+            opinions = List.copyOf(opinions);
+            retainedVolumes = List.copyOf(retainedVolumes);
         }
 
         /** Creates a status without preemption, plugin responses or retained volumes. */
@@ -249,7 +242,6 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
 
         public ClusterStatus {
             observed = observed == null ? ResourceVector.ZERO : observed;
-            message = message == null ? "" : message;
         }
 
         /** Creates a status without pending or refused pods. */
@@ -273,7 +265,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
     /** One entry in the history of scheduling decisions. */
     public record Decision(Instant at, List<ClusterReplicas> clusters, String reason) {
         public Decision {
-            clusters = Json.listOrEmpty(clusters);
+            clusters = List.copyOf(clusters);
         }
     }
 
@@ -302,12 +294,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
         }
     }
 
-    record Metadata(String name, String namespace) {
-        Metadata {
-            name = name == null ? "" : name;
-            namespace = namespace == null ? "" : namespace;
-        }
-    }
+    record Metadata(String name, String namespace) {}
 
     public static ResourceKey key(WorkloadRef ref) {
         return new ResourceKey(ResourceType.PLACEMENTS, ref.namespace(), ref.placementName());

@@ -29,7 +29,7 @@ public record PlacementPlugin(String name, Spec spec) {
         private static final Duration MAX_TIMEOUT = Duration.ofSeconds(10);
 
         public Spec {
-            if (address == null || !HostPort.hasSyntax(address)) {
+            if (!HostPort.hasSyntax(address)) {
                 throw new IllegalArgumentException(
                         "address must be host:port, such as scores.example.org:9000, not "
                                 + address);

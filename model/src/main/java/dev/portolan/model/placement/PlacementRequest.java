@@ -8,6 +8,8 @@ import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.workload.Workload;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +31,7 @@ import java.util.TreeMap;
  * @param updatedMembers the clusters to which a staged rollout has given a version that has not yet
  *     passed all waves
  */
+@RecordBuilder
 public record PlacementRequest(
         Workload workload,
         PlacementPolicy policy,
@@ -39,7 +42,8 @@ public record PlacementRequest(
         Map<ClusterName, ResourceVector> freedByPreemption,
         ClaimLocations claims,
         PlacePermission permission,
-        Set<ClusterName> updatedMembers) {
+        Set<ClusterName> updatedMembers)
+        implements PlacementRequestBuilder.With {
     public PlacementRequest {
         volumes = List.copyOf(volumes);
         quotas = List.copyOf(quotas);
@@ -75,20 +79,6 @@ public record PlacementRequest(
             Optional<Placement> current,
             List<VolumeLocation> volumes) {
         this(workload, policy, current, volumes, List.of());
-    }
-
-    public PlacementRequest withUpdatedMembers(Set<ClusterName> members) {
-        return new PlacementRequest(
-                workload,
-                policy,
-                current,
-                volumes,
-                quotas,
-                pluginResponses,
-                freedByPreemption,
-                claims,
-                permission,
-                members);
     }
 
     /**

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.MessageText;
 
 import java.util.List;
@@ -69,9 +68,8 @@ public record PlacementVerdict(
             Set.of(NO_ELIGIBLE_NODE, PODS_STUCK, OVER_QUOTA, FULL);
 
     public PlacementVerdict {
-        scores = Json.listOrEmpty(scores);
-        refusedBy = refusedBy == null ? "" : refusedBy;
-        reason = reason == null ? "" : MessageText.abbreviate(reason);
+        scores = List.copyOf(scores);
+        reason = MessageText.abbreviate(reason);
     }
 
     /**

@@ -5,6 +5,8 @@ import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.workload.Workload;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,7 @@ import java.util.TreeMap;
  * @param refusals the number of clusters that each filter rejected, by filter name
  * @param reason a one-sentence summary of the decision
  */
+@RecordBuilder
 public record Plan(
         Workload workload,
         PlacementPolicy policy,
@@ -40,7 +43,8 @@ public record Plan(
         List<PlacementVerdict> verdicts,
         List<PlacementVerdict> topVerdicts,
         Map<String, Integer> refusals,
-        String reason) {
+        String reason)
+        implements PlanBuilder.With {
     public Plan {
         reason = MessageText.abbreviate(reason);
         clusters = List.copyOf(clusters);
@@ -76,17 +80,6 @@ public record Plan(
     }
 
     public Plan withReasonAppended(String detail) {
-        return new Plan(
-                workload,
-                policy,
-                basedOn,
-                clusters,
-                unplaced,
-                violations,
-                capacityLimited,
-                verdicts,
-                topVerdicts,
-                refusals,
-                reason + "; " + detail);
+        return withReason(reason + "; " + detail);
     }
 }

@@ -1,7 +1,6 @@
 package dev.portolan.model.placement;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.MessageText;
 
 import java.time.Instant;
@@ -20,8 +19,8 @@ import java.util.Optional;
 public record PluginResponse(
         String plugin, Instant at, List<ClusterResult> clusters, String fault) {
     public PluginResponse {
-        clusters = Json.listOrEmpty(clusters);
-        fault = fault == null ? "" : MessageText.abbreviate(fault);
+        clusters = List.copyOf(clusters);
+        fault = MessageText.abbreviate(fault);
     }
 
     /**
@@ -34,8 +33,7 @@ public record PluginResponse(
         private static final int MAX_REFUSAL_CHARACTERS = 256;
 
         public ClusterResult {
-            refusal =
-                    refusal == null ? "" : MessageText.abbreviate(refusal, MAX_REFUSAL_CHARACTERS);
+            refusal = MessageText.abbreviate(refusal, MAX_REFUSAL_CHARACTERS);
             if (!(score >= 0 && score <= 100)) {
                 throw new IllegalArgumentException(
                         "the score for " + cluster + " must be from 0 to 100, but is " + score);

@@ -34,7 +34,6 @@ public record PodRefusal(int accepted, String message, Instant since, Optional<I
             throw new IllegalArgumentException(
                     "a refusal needs the field since, and accepted must not be negative");
         }
-        message = message == null ? "" : message;
     }
 
     /** Returns the time from which the scheduler places the refused replicas elsewhere. */

@@ -2,7 +2,6 @@ package dev.portolan.model.policy;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.resource.Json;
 
 import java.util.HashMap;
 import java.util.List;
@@ -26,9 +25,9 @@ public record ClusterAffinity(
             new ClusterAffinity(List.of(), List.of(), Optional.empty(), Optional.empty());
 
     public ClusterAffinity {
-        clusterNames = Json.listOrEmpty(clusterNames);
-        exclude = Json.listOrEmpty(exclude);
-        celExpressions = Json.listOrEmpty(celExpressions);
+        clusterNames = List.copyOf(clusterNames);
+        exclude = List.copyOf(exclude);
+        celExpressions = List.copyOf(celExpressions);
     }
 
     /** Creates an affinity without CEL expressions. */

@@ -8,7 +8,6 @@ package dev.portolan.model.policy;
  */
 public record ClusterGroup(String name, ClusterAffinity clusterAffinity) {
     public ClusterGroup {
-        name = name == null ? "" : name;
         clusterAffinity = clusterAffinity == null ? ClusterAffinity.ANY : clusterAffinity;
     }
 }

@@ -1,7 +1,5 @@
 package dev.portolan.model.policy;
 
-import dev.portolan.model.resource.Json;
-
 import java.util.List;
 
 /**
@@ -23,6 +21,6 @@ public record DriftRule(Mode mode, List<FieldPointer> ignore) {
 
     public DriftRule {
         mode = mode == null ? Mode.Correct : mode;
-        ignore = Json.listOrEmpty(ignore);
+        ignore = List.copyOf(ignore);
     }
 }

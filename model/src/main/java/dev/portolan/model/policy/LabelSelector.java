@@ -1,6 +1,9 @@
 package dev.portolan.model.policy;
 
-import dev.portolan.model.resource.Json;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+
+import dev.portolan.model.resource.ImmutableCopy;
 
 import java.util.List;
 import java.util.Map;
@@ -12,18 +15,19 @@ public record LabelSelector(Map<String, String> matchLabels, List<Requirement> m
     public static final LabelSelector EVERYTHING = new LabelSelector(Map.of(), List.of());
 
     public LabelSelector {
-        matchLabels = Json.mapOrEmpty(matchLabels);
-        matchExpressions = Json.listOrEmpty(matchExpressions);
+        matchLabels = ImmutableCopy.of(matchLabels);
+        matchExpressions = List.copyOf(matchExpressions);
     }
 
     /** One entry of {@code matchExpressions}. */
-    public record Requirement(String key, Operator operator, List<String> values) {
+    public record Requirement(
+            @JsonSetter(nulls = Nulls.SET) String key, Operator operator, List<String> values) {
         public Requirement {
             if (key == null || operator == null) {
                 throw new IllegalArgumentException(
                         "a selector expression needs a key and an operator");
             }
-            values = Json.listOrEmpty(values);
+            values = List.copyOf(values);
             boolean needsValues = operator == Operator.In || operator == Operator.NotIn;
             if (needsValues == values.isEmpty()) {
                 throw new IllegalArgumentException(

@@ -1,7 +1,6 @@
 package dev.portolan.model.policy;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.resource.Json;
 
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +31,6 @@ public record LatencyRule(List<Client> clients, Optional<Double> maximumMillis) 
     }
 
     public LatencyRule {
-        clients = Json.listOrEmpty(clients);
+        clients = List.copyOf(clients);
     }
 }

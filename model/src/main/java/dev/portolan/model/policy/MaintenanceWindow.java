@@ -1,7 +1,6 @@
 package dev.portolan.model.policy;
 
 import dev.portolan.model.quantity.DurationParser;
-import dev.portolan.model.resource.Json;
 
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -35,8 +34,8 @@ public record MaintenanceWindow(List<Day> days, String start, String duration, S
     }
 
     public MaintenanceWindow {
-        days = Json.listOrEmpty(days);
-        timeZone = timeZone == null ? "UTC" : timeZone;
+        days = List.copyOf(days);
+        timeZone = timeZone.isEmpty() ? "UTC" : timeZone;
         try {
             var _ = LocalTime.parse(start);
             var _ = ZoneId.of(timeZone);

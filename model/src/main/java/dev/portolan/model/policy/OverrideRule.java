@@ -9,7 +9,6 @@ import dev.portolan.model.override.PatchOperation;
 import dev.portolan.model.override.ValueExpression;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.LabelSyntax;
 
 import java.util.HashSet;
@@ -38,17 +37,17 @@ public record OverrideRule(
     private static final String REPLICAS = "/spec/replicas";
 
     public OverrideRule {
-        if (name == null || name.isEmpty()) {
+        if (name.isEmpty()) {
             throw new IllegalArgumentException("an override needs a name");
         }
         clusters = clusters == null ? ClusterAffinity.ANY : clusters;
-        resourceSelectors = Json.listOrEmpty(resourceSelectors);
-        images = Json.listOrEmpty(images);
-        env = Json.listOrEmpty(env);
-        args = Json.listOrEmpty(args);
+        resourceSelectors = List.copyOf(resourceSelectors);
+        images = List.copyOf(images);
+        env = List.copyOf(env);
+        args = List.copyOf(args);
         labels = labels == null ? MetadataOverride.NONE : labels;
         annotations = annotations == null ? MetadataOverride.NONE : annotations;
-        jsonPatch = Json.listOrEmpty(jsonPatch);
+        jsonPatch = List.copyOf(jsonPatch);
         for (String value : labels.set().values()) {
             if (!LabelSyntax.isValue(value)) {
                 throw new IllegalArgumentException("\"" + value + "\" is not a valid label value");

@@ -9,7 +9,6 @@ import dev.portolan.model.override.MemberVariables;
 import dev.portolan.model.override.OverrideException;
 import dev.portolan.model.override.OverrideTarget;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceType;
 
 import java.util.ArrayList;
@@ -55,7 +54,7 @@ public record Overrides(
             Pattern.compile("/spec(/jobTemplate(/spec)?)?(/replicas|/parallelism|/completions)?");
 
     public Overrides {
-        rules = Json.listOrEmpty(rules);
+        rules = List.copyOf(rules);
     }
 
     public Overrides(List<OverrideRule> rules) {

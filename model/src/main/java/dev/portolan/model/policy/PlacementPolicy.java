@@ -3,10 +3,11 @@ package dev.portolan.model.policy;
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 import java.time.Duration;
 import java.util.Comparator;
@@ -49,6 +50,7 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
      * @param evictUnmatched whether copies leave a cluster that {@code clusterAffinity} no longer
      *     allows even if they fit nowhere else
      */
+    @RecordBuilder
     public record Spec(
             List<ResourceSelector> resourceSelectors,
             int priority,
@@ -65,7 +67,8 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
             RescheduleTriggers decideAgain,
             VolumeAffinity volumeAffinity,
             List<OverrideRule> overrides,
-            boolean evictUnmatched) {
+            boolean evictUnmatched)
+            implements PlacementPolicySpecBuilder.With {
         /**
          * The time for which replicas stay on an unreachable cluster if the policy has no matching
          * toleration.
@@ -73,22 +76,22 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
         public static final Duration DEFAULT_UNREACHABLE_TOLERATION = Duration.ofMinutes(5);
 
         public Spec {
-            resourceSelectors = Json.listOrEmpty(resourceSelectors);
+            resourceSelectors = List.copyOf(resourceSelectors);
             if (resourceSelectors.isEmpty()) {
                 throw new IllegalArgumentException(
                         "a policy needs at least one entry in resourceSelectors");
             }
             clusterAffinity = clusterAffinity == null ? ClusterAffinity.ANY : clusterAffinity;
-            clusterGroups = Json.listOrEmpty(clusterGroups);
-            spread = Json.listOrEmpty(spread);
-            tolerations = Json.listOrEmpty(tolerations);
+            clusterGroups = List.copyOf(clusterGroups);
+            spread = List.copyOf(spread);
+            tolerations = List.copyOf(tolerations);
             replicas = replicas == null ? ReplicaRule.DUPLICATE : replicas;
             latency = latency == null ? LatencyRule.NONE : latency;
             scoreWeights = scoreWeights == null ? ScoreWeights.DEFAULT : scoreWeights;
             workloadAffinity = workloadAffinity == null ? WorkloadAffinity.NONE : workloadAffinity;
             workloadAntiAffinity =
                     workloadAntiAffinity == null ? WorkloadAffinity.NONE : workloadAntiAffinity;
-            plugins = Json.listOrEmpty(plugins);
+            plugins = List.copyOf(plugins);
             decideAgain = decideAgain == null ? RescheduleTriggers.ALL : decideAgain;
             volumeAffinity = volumeAffinity == null ? VolumeAffinity.Required : volumeAffinity;
             if (replicas.division() == ReplicaRule.Division.KubeFed
@@ -99,7 +102,7 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
                         "division KubeFed cannot be combined with spread, replicas.minClusters or"
                                 + " maxClusters: use division Weighted");
             }
-            overrides = Json.listOrEmpty(overrides);
+            overrides = List.copyOf(overrides);
             if (!spread.isEmpty() && (replicas.minClusters() > 0 || replicas.maxClusters() > 0)) {
                 throw new IllegalArgumentException(
                         "spread cannot be combined with replicas.minClusters or maxClusters: write"
@@ -117,23 +120,7 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
          * affinity.
          */
         public Spec withReplicaRule(ReplicaRule rule, VolumeAffinity affinity) {
-            return new Spec(
-                    resourceSelectors,
-                    priority,
-                    clusterAffinity,
-                    clusterGroups,
-                    List.of(),
-                    tolerations,
-                    rule,
-                    latency,
-                    scoreWeights,
-                    workloadAffinity,
-                    workloadAntiAffinity,
-                    plugins,
-                    decideAgain,
-                    affinity,
-                    overrides,
-                    evictUnmatched);
+            return with().spread(List.of()).replicas(rule).volumeAffinity(affinity).build();
         }
 
         /**

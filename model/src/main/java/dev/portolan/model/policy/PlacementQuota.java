@@ -4,7 +4,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.Namespace;
 
 import java.util.ArrayList;
@@ -32,8 +32,8 @@ public record PlacementQuota(Namespace namespace, String name, Spec spec) {
      */
     public record Spec(Map<String, String> hard, List<PerCluster> perCluster) {
         public Spec {
-            hard = Json.mapOrEmpty(hard);
-            perCluster = Json.listOrEmpty(perCluster);
+            hard = ImmutableCopy.of(hard);
+            perCluster = List.copyOf(perCluster);
             HardLimit.parse(hard);
             if (hard.isEmpty() && perCluster.isEmpty()) {
                 throw new IllegalArgumentException(
@@ -47,7 +47,7 @@ public record PlacementQuota(Namespace namespace, String name, Spec spec) {
     public record PerCluster(ClusterAffinity clusters, Map<String, String> hard) {
         public PerCluster {
             clusters = clusters == null ? ClusterAffinity.ANY : clusters;
-            hard = Json.mapOrEmpty(hard);
+            hard = ImmutableCopy.of(hard);
             HardLimit.parse(hard);
         }
     }
@@ -64,9 +64,9 @@ public record PlacementQuota(Namespace namespace, String name, Spec spec) {
         public static final Status EMPTY = new Status(Map.of(), Map.of(), List.of());
 
         public Status {
-            hard = Json.mapOrEmpty(hard);
-            used = Json.mapOrEmpty(used);
-            clusters = Json.listOrEmpty(clusters);
+            hard = ImmutableCopy.of(hard);
+            used = ImmutableCopy.of(used);
+            clusters = List.copyOf(clusters);
         }
     }
 
@@ -74,8 +74,8 @@ public record PlacementQuota(Namespace namespace, String name, Spec spec) {
     public record ClusterUsage(
             ClusterName cluster, Map<String, String> hard, Map<String, String> used) {
         public ClusterUsage {
-            hard = Json.mapOrEmpty(hard);
-            used = Json.mapOrEmpty(used);
+            hard = ImmutableCopy.of(hard);
+            used = ImmutableCopy.of(used);
         }
     }
 

@@ -8,7 +8,7 @@ package dev.portolan.model.policy;
  */
 public record PluginRule(String name, double weight) {
     public PluginRule {
-        if (name == null || name.isEmpty()) {
+        if (name.isEmpty()) {
             throw new IllegalArgumentException("a plugin needs a name");
         }
         if (!(weight >= 0 && weight < Double.MAX_VALUE)) {

@@ -1,7 +1,5 @@
 package dev.portolan.model.policy;
 
-import dev.portolan.model.resource.Json;
-
 import java.util.List;
 
 /**
@@ -102,8 +100,8 @@ public record ReplicaRule(
     public ReplicaRule {
         mode = mode == null ? Mode.Duplicate : mode;
         division = division == null ? Division.Capacity : division;
-        weights = Json.listOrEmpty(weights);
-        limits = Json.listOrEmpty(limits);
+        weights = List.copyOf(weights);
+        limits = List.copyOf(limits);
         if (minClusters < 0 || maxClusters < 0 || (maxClusters > 0 && minClusters > maxClusters)) {
             throw new IllegalArgumentException(
                     "minClusters "

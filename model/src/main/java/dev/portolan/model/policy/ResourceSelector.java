@@ -1,5 +1,8 @@
 package dev.portolan.model.policy;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 
@@ -16,8 +19,8 @@ import java.util.function.Consumer;
  * @param name the name of a single object; empty for all objects that match the other fields
  */
 public record ResourceSelector(
-        String apiVersion,
-        String kind,
+        @JsonSetter(nulls = Nulls.SET) String apiVersion,
+        @JsonSetter(nulls = Nulls.SET) String kind,
         Optional<String> name,
         Optional<LabelSelector> labelSelector) {
     public ResourceSelector {

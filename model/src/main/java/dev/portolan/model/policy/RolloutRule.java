@@ -4,7 +4,6 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.quantity.DurationParser;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.SizeLimit;
 
 import java.time.Duration;
@@ -49,10 +48,10 @@ public record RolloutRule(
             List<HealthGate> gates) {
         public Wave {
             clusters = clusters == null ? ClusterAffinity.ANY : clusters;
-            soak = soak == null ? "0s" : soak;
+            soak = soak.isEmpty() ? "0s" : soak;
             requireDuration("soak", soak, Duration.ZERO);
-            windows = Json.listOrEmpty(windows);
-            gates = Json.listOrEmpty(gates);
+            windows = List.copyOf(windows);
+            gates = List.copyOf(gates);
         }
 
         public Duration soakTime() {
@@ -69,10 +68,10 @@ public record RolloutRule(
     }
 
     public RolloutRule {
-        waves = Json.listOrEmpty(waves);
-        progressDeadline = progressDeadline == null ? "10m" : progressDeadline;
+        waves = List.copyOf(waves);
+        progressDeadline = progressDeadline.isEmpty() ? "10m" : progressDeadline;
         requireDuration("progressDeadline", progressDeadline, Duration.ofSeconds(1));
-        gates = Json.listOrEmpty(gates);
+        gates = List.copyOf(gates);
         if (waves.stream().map(Wave::name).distinct().count() < waves.size()) {
             throw new IllegalArgumentException("two waves have the same name");
         }

@@ -18,7 +18,7 @@ public record SpreadRule(String by, int minGroups, int maxGroups, int maxSkew) {
     public static final String CLUSTER = "cluster";
 
     public SpreadRule {
-        if (by == null || by.isEmpty()) {
+        if (by.isEmpty()) {
             throw new IllegalArgumentException(
                     "a spread rule needs by: cluster, region, zone, provider or a label's key");
         }

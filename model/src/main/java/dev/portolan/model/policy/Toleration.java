@@ -28,9 +28,7 @@ public record Toleration(
     }
 
     public Toleration {
-        key = key == null ? "" : key;
         operator = operator == null ? Operator.Equal : operator;
-        value = value == null ? "" : value;
         if (key.isEmpty() && operator == Operator.Equal) {
             throw new IllegalArgumentException("a toleration without a key needs operator: Exists");
         }

@@ -1,6 +1,5 @@
 package dev.portolan.model.policy;
 
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 
 import java.util.List;
@@ -17,8 +16,8 @@ public record WorkloadAffinity(List<WorkloadAffinityTerm> required, List<Prefere
     public static final WorkloadAffinity NONE = new WorkloadAffinity(List.of(), List.of());
 
     public WorkloadAffinity {
-        required = Json.listOrEmpty(required);
-        preferred = Json.listOrEmpty(preferred);
+        required = List.copyOf(required);
+        preferred = List.copyOf(preferred);
     }
 
     /**

@@ -1,6 +1,5 @@
 package dev.portolan.model.policy;
 
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 
 import java.util.List;
@@ -25,9 +24,8 @@ public record WorkloadAffinityTerm(
             throw new IllegalArgumentException(
                     "needs a labelSelector; use {} to match all workloads");
         }
-        namespaces = Json.listOrEmpty(namespaces);
-        topologyKey =
-                topologyKey == null || topologyKey.isEmpty() ? SpreadRule.CLUSTER : topologyKey;
+        namespaces = List.copyOf(namespaces);
+        topologyKey = topologyKey.isEmpty() ? SpreadRule.CLUSTER : topologyKey;
     }
 
     /**

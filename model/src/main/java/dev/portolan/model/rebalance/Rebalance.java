@@ -3,7 +3,6 @@ package dev.portolan.model.rebalance;
 import com.fasterxml.jackson.annotation.JsonInclude;
 
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
@@ -77,9 +76,8 @@ public record Rebalance(String name, Spec spec, Status status) {
 
         public Status {
             phase = phase == null ? Phase.Pending : phase;
-            moving = Json.listOrEmpty(moving);
+            moving = List.copyOf(moving);
             since = since == null ? Instant.EPOCH : since;
-            message = message == null ? "" : message;
         }
     }
 

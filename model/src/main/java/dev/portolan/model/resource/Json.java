@@ -1,6 +1,8 @@
 package dev.portolan.model.resource;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.util.JsonRecyclerPools;
@@ -8,6 +10,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.cfg.MutableConfigOverride;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
@@ -18,9 +21,14 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The shared Jackson codec that converts between model records and JSON. Thread-safe. */
+/**
+ * The shared Jackson codec that converts between model records and JSON. As in Kubernetes, a
+ * string, list, set or map that is absent or null is read as empty. A component that must tell
+ * absent from empty has {@code @JsonSetter(nulls = Nulls.SET)}. Thread-safe.
+ */
 public final class Json {
     private static final JsonMapper MAPPER =
             JsonMapper.builder(
@@ -29,6 +37,10 @@ public final class Json {
                             JsonFactory.builder()
                                     .recyclerPool(JsonRecyclerPools.sharedBoundedPool())
                                     .build())
+                    .withConfigOverride(String.class, Json::readAbsentAsEmpty)
+                    .withConfigOverride(List.class, Json::readAbsentAsEmpty)
+                    .withConfigOverride(Set.class, Json::readAbsentAsEmpty)
+                    .withConfigOverride(Map.class, Json::readAbsentAsEmpty)
                     .addModule(new Jdk8Module())
                     .addModule(new JavaTimeModule())
                     .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
@@ -41,6 +53,10 @@ public final class Json {
                     .build();
 
     private Json() {}
+
+    private static void readAbsentAsEmpty(MutableConfigOverride type) {
+        type.setSetterInfo(JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY));
+    }
 
     /** Returns the shared mapper, which must not be reconfigured. */
     public static JsonMapper mapper() {
@@ -99,22 +115,6 @@ public final class Json {
         } catch (IOException e) {
             throw new DocumentException("", String.valueOf(e.getMessage()));
         }
-    }
-
-    /**
-     * Returns an immutable copy, or an empty list for null. Record constructors use it for absent
-     * JSON fields.
-     */
-    public static <T> List<T> listOrEmpty(@Nullable List<T> list) {
-        return list == null ? List.of() : List.copyOf(list);
-    }
-
-    /**
-     * Returns an immutable copy, or an empty map for null. Record constructors use it for absent
-     * JSON fields.
-     */
-    public static <K, V> Map<K, V> mapOrEmpty(@Nullable Map<K, V> map) {
-        return map == null ? Map.of() : ImmutableCopy.of(map);
     }
 
     static ObjectNode readObject(byte[] json) {

@@ -46,7 +46,7 @@ public record MemberProgress(
     public record Baseline(int restarts, int replicas) {}
 
     public MemberProgress {
-        message = message == null ? "" : MessageText.abbreviate(message);
+        message = MessageText.abbreviate(message);
     }
 
     public static MemberProgress pending(ClusterName cluster, int version) {

@@ -6,10 +6,11 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 import java.util.HashMap;
 import java.util.List;
@@ -53,11 +54,7 @@ public record Rollout(Namespace namespace, String name, Spec spec, Status status
      *
      * @param user the approver, whom the API server sets
      */
-    public record Approval(int version, String wave, String user) {
-        public Approval {
-            user = user == null ? "" : user;
-        }
-    }
+    public record Approval(int version, String wave, String user) {}
 
     /** The state of the rollout as a whole. */
     public enum Phase {
@@ -88,6 +85,7 @@ public record Rollout(Namespace namespace, String name, Spec spec, Status status
      * @param drained the members of a failed wave that get no clients until they are healthy
      * @param replicas the placed replicas when the status was written; present while it progresses
      */
+    @RecordBuilder
     public record Status(
             Phase phase,
             String currentWave,
@@ -98,15 +96,14 @@ public record Rollout(Namespace namespace, String name, Spec spec, Status status
             List<WorkloadVersion> versions,
             List<ClusterName> drained,
             Optional<VersionSplit> replicas,
-            List<Condition> conditions) {
+            List<Condition> conditions)
+            implements RolloutStatusBuilder.With {
         public Status {
             phase = phase == null ? Phase.Progressing : phase;
-            currentWave = currentWave == null ? "" : currentWave;
-            message = message == null ? "" : message;
-            waves = Json.listOrEmpty(waves);
-            versions = Json.listOrEmpty(versions);
-            drained = Json.listOrEmpty(drained);
-            conditions = Json.listOrEmpty(conditions);
+            waves = List.copyOf(waves);
+            versions = List.copyOf(versions);
+            drained = List.copyOf(drained);
+            conditions = List.copyOf(conditions);
         }
 
         public Optional<WorkloadVersion> version(int number) {
@@ -115,34 +112,16 @@ public record Rollout(Namespace namespace, String name, Spec spec, Status status
 
         /** Returns the status with another definition of one of its versions. */
         public Status withVersion(WorkloadVersion changed) {
-            return new Status(
-                    phase,
-                    currentWave,
-                    message,
-                    stableVersion,
-                    targetVersion,
-                    waves,
+            return withVersions(
                     versions.stream()
                             .map(known -> known.number() == changed.number() ? changed : known)
-                            .toList(),
-                    drained,
-                    replicas,
-                    conditions);
+                            .toList());
         }
 
         /** Returns the status with the replicas that members have now, if it progresses. */
         public Status withShares(Map<ClusterName, Integer> shares) {
-            return new Status(
-                    phase,
-                    currentWave,
-                    message,
-                    stableVersion,
-                    targetVersion,
-                    waves,
-                    versions,
-                    drained,
-                    phase == Phase.Progressing ? Optional.of(split(shares)) : Optional.empty(),
-                    conditions);
+            return withReplicas(
+                    phase == Phase.Progressing ? Optional.of(split(shares)) : Optional.empty());
         }
 
         /** Returns the members that have a newer version than the stable one, if there is one. */

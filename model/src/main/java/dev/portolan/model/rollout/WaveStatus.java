@@ -1,7 +1,5 @@
 package dev.portolan.model.rollout;
 
-import dev.portolan.model.resource.Json;
-
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -45,8 +43,7 @@ public record WaveStatus(
     }
 
     public WaveStatus {
-        members = Json.listOrEmpty(members);
-        approvedBy = approvedBy == null ? "" : approvedBy;
+        members = List.copyOf(members);
     }
 
     /** Returns a wave that has not started. */

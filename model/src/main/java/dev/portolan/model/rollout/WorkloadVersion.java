@@ -1,7 +1,6 @@
 package dev.portolan.model.rollout;
 
 import dev.portolan.model.placement.Placement;
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -38,9 +37,8 @@ public record WorkloadVersion(
     }
 
     public WorkloadVersion {
-        configuration = Json.listOrEmpty(configuration);
-        overrides = overrides == null ? "" : overrides;
-        dependencies = Json.listOrEmpty(dependencies);
+        configuration = List.copyOf(configuration);
+        dependencies = List.copyOf(dependencies);
     }
 
     public WorkloadVersion withNumber(int newNumber) {

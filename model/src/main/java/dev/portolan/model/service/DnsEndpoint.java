@@ -1,7 +1,7 @@
 package dev.portolan.model.service;
 
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ImmutableCopy;
 
 import java.util.List;
 import java.util.Locale;
@@ -20,7 +20,7 @@ public record DnsEndpoint(Spec spec) {
 
     public record Spec(List<Endpoint> endpoints) {
         public Spec {
-            endpoints = Json.listOrEmpty(endpoints);
+            endpoints = List.copyOf(endpoints);
         }
     }
 
@@ -44,25 +44,19 @@ public record DnsEndpoint(Spec spec) {
             Map<String, String> labels,
             List<ProviderProperty> providerSpecific) {
         public Endpoint {
-            if (dnsName == null || dnsName.isEmpty()) {
+            if (dnsName.isEmpty()) {
                 throw new IllegalArgumentException("dnsName is missing");
             }
             dnsName = canonicalName(dnsName);
-            recordType = recordType == null ? "A" : recordType.toUpperCase(Locale.ROOT);
-            targets = Json.listOrEmpty(targets);
-            setIdentifier = setIdentifier == null ? "" : setIdentifier;
-            labels = Json.mapOrEmpty(labels);
-            providerSpecific = Json.listOrEmpty(providerSpecific);
+            recordType = recordType.isEmpty() ? "A" : recordType.toUpperCase(Locale.ROOT);
+            targets = List.copyOf(targets);
+            labels = ImmutableCopy.of(labels);
+            providerSpecific = List.copyOf(providerSpecific);
         }
     }
 
     /** One setting for a provider of ExternalDNS. */
-    public record ProviderProperty(String name, String value) {
-        public ProviderProperty {
-            name = name == null ? "" : name;
-            value = value == null ? "" : value;
-        }
-    }
+    public record ProviderProperty(String name, String value) {}
 
     /** Returns a DNS name in lower case and without the trailing dot. */
     static String canonicalName(String name) {

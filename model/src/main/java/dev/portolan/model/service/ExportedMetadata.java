@@ -1,7 +1,7 @@
 package dev.portolan.model.service;
 
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.LabelSyntax;
 
 import java.util.ArrayList;
@@ -28,8 +28,8 @@ public record ExportedMetadata(Map<String, String> labels, Map<String, String> a
     private static final int MAX_VALUE_CHARACTERS = 4_096;
 
     public ExportedMetadata {
-        labels = Json.mapOrEmpty(labels);
-        annotations = Json.mapOrEmpty(annotations);
+        labels = ImmutableCopy.of(labels);
+        annotations = ImmutableCopy.of(annotations);
     }
 
     /**

@@ -2,7 +2,6 @@ package dev.portolan.model.service;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 
 import java.util.List;
@@ -83,7 +82,7 @@ public record GlobalName(Namespace namespace, String name, Spec spec) {
         }
 
         private static List<String> upperCase(List<String> codes) {
-            return Json.listOrEmpty(codes).stream()
+            return List.copyOf(codes).stream()
                     .map(code -> code.toUpperCase(Locale.ROOT))
                     .distinct()
                     .toList();
@@ -114,7 +113,7 @@ public record GlobalName(Namespace namespace, String name, Spec spec) {
         private static final int MAX_TTL_SECONDS = 86_400;
 
         public Spec {
-            hostname = DnsEndpoint.canonicalName(hostname == null ? "" : hostname);
+            hostname = DnsEndpoint.canonicalName(hostname);
             if (!HOSTNAME.matcher(hostname).matches()) {
                 throw new IllegalArgumentException(
                         "hostname must be a fully qualified DNS name such as shop.example.org, not"
@@ -122,12 +121,12 @@ public record GlobalName(Namespace namespace, String name, Spec spec) {
                                 + hostname
                                 + "\"");
             }
-            if (service == null || service.isEmpty()) {
+            if (service.isEmpty()) {
                 throw new IllegalArgumentException(
                         "service is missing: set it to the name of an exported Service");
             }
             strategy = strategy == null ? Strategy.Nearest : strategy;
-            members = Json.listOrEmpty(members);
+            members = List.copyOf(members);
             if (members.size() > MAX_MEMBERS) {
                 throw new IllegalArgumentException(
                         "members may have at most %d entries, not %d; omit it to use all exporters"

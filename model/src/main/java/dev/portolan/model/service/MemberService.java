@@ -2,10 +2,12 @@ package dev.portolan.model.service;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 import java.time.Instant;
 import java.util.List;
@@ -41,6 +43,7 @@ public record MemberService(Namespace namespace, Spec spec) {
      * @param exportedMetadata the labels and annotations that its exports give to the imports
      * @param externalName whether the Service is of type ExternalName, which cannot be exported
      */
+    @RecordBuilder
     public record Spec(
             String service,
             ClusterName cluster,
@@ -59,17 +62,17 @@ public record MemberService(Namespace namespace, Spec spec) {
             boolean drained,
             ExportedMetadata exportedMetadata,
             TrafficSettings traffic,
-            boolean externalName) {
+            boolean externalName)
+            implements MemberServiceSpecBuilder.With {
         public Spec {
             traffic = traffic == null ? TrafficSettings.DEFAULT : traffic;
-            ports = Json.listOrEmpty(ports);
-            clusterIps = Json.listOrEmpty(clusterIps);
-            importIps = Json.listOrEmpty(importIps);
-            gatewayAddresses = Json.listOrEmpty(gatewayAddresses);
-            endpoints = Json.listOrEmpty(endpoints);
-            answer = answer == null ? "" : answer;
-            labels = Json.mapOrEmpty(labels);
-            targetPorts = Json.listOrEmpty(targetPorts);
+            ports = List.copyOf(ports);
+            clusterIps = List.copyOf(clusterIps);
+            importIps = List.copyOf(importIps);
+            gatewayAddresses = List.copyOf(gatewayAddresses);
+            endpoints = List.copyOf(endpoints);
+            labels = ImmutableCopy.of(labels);
+            targetPorts = List.copyOf(targetPorts);
             exportedMetadata = exportedMetadata == null ? ExportedMetadata.NONE : exportedMetadata;
         }
 
@@ -118,25 +121,7 @@ public record MemberService(Namespace namespace, Spec spec) {
         }
 
         private Spec with(Optional<Instant> since, boolean isDrained) {
-            return new Spec(
-                    service,
-                    cluster,
-                    headless,
-                    ports,
-                    clusterIps,
-                    importIps,
-                    gatewayAddresses,
-                    endpoints,
-                    answer,
-                    labels,
-                    targetPorts,
-                    sessionAffinitySeconds,
-                    exportedAt,
-                    since,
-                    isDrained,
-                    exportedMetadata,
-                    traffic,
-                    externalName);
+            return with().servingSince(since).drained(isDrained).build();
         }
 
         /**

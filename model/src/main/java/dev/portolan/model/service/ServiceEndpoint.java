@@ -1,7 +1,5 @@
 package dev.portolan.model.service;
 
-import dev.portolan.model.resource.Json;
-
 import java.util.List;
 import java.util.Optional;
 
@@ -21,9 +19,7 @@ public record ServiceEndpoint(
         String zone,
         List<ServicePort> ports) {
     public ServiceEndpoint {
-        nodeName = nodeName == null ? "" : nodeName;
-        zone = zone == null ? "" : zone;
-        ports = Json.listOrEmpty(ports);
+        ports = List.copyOf(ports);
     }
 
     /** Creates an endpoint without topology that listens on the service's target ports. */

@@ -12,9 +12,7 @@ import java.util.Optional;
  */
 public record ServicePort(String name, String protocol, int port, String appProtocol) {
     public ServicePort {
-        name = name == null ? "" : name;
-        protocol = protocol == null ? "TCP" : protocol;
-        appProtocol = appProtocol == null ? "" : appProtocol;
+        protocol = protocol.isEmpty() ? "TCP" : protocol;
     }
 
     /** Creates a port without an application protocol. */

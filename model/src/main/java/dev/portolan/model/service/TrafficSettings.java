@@ -14,15 +14,8 @@ public record TrafficSettings(
     public static final TrafficSettings DEFAULT = new TrafficSettings(List.of(), "", "");
 
     public TrafficSettings {
-        ipFamilies =
-                ipFamilies == null || ipFamilies.isEmpty()
-                        ? List.of("IPv4")
-                        : List.copyOf(ipFamilies);
-        internalTrafficPolicy =
-                internalTrafficPolicy == null || internalTrafficPolicy.isEmpty()
-                        ? "Cluster"
-                        : internalTrafficPolicy;
-        trafficDistribution = trafficDistribution == null ? "" : trafficDistribution;
+        ipFamilies = ipFamilies.isEmpty() ? List.of("IPv4") : List.copyOf(ipFamilies);
+        internalTrafficPolicy = internalTrafficPolicy.isEmpty() ? "Cluster" : internalTrafficPolicy;
     }
 
     /** Returns {@code IPv4} or {@code IPv6} for an IP address in text form. */

@@ -1,7 +1,6 @@
 package dev.portolan.model.service;
 
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
 
 import java.util.List;
 import java.util.regex.Pattern;
@@ -27,12 +26,12 @@ public record ZoneDelegation(Spec spec) {
                 Pattern.compile("(?=.{1,253}$)[a-z0-9_/-]{1,63}(\\.[a-z0-9_/-]{1,63})*");
 
         public Spec {
-            zone = DnsEndpoint.canonicalName(zone == null ? "" : zone);
+            zone = DnsEndpoint.canonicalName(zone);
             if (!ZONE.matcher(zone).matches()) {
                 throw new IllegalArgumentException(
                         "zone must be a DNS name such as shop.example.org, not \"" + zone + "\"");
             }
-            namespaces = Json.listOrEmpty(namespaces);
+            namespaces = List.copyOf(namespaces);
         }
     }
 

@@ -1,7 +1,6 @@
 package dev.portolan.model.volume;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.resource.Json;
 
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +30,7 @@ public record CsiAddons(
     private static final Pattern CLASS_NAME = Pattern.compile("[a-z0-9][a-z0-9.-]{0,127}");
 
     public CsiAddons {
-        members = Json.listOrEmpty(members);
+        members = List.copyOf(members);
         if (members.size() != 2 || Set.copyOf(members).size() != 2) {
             throw new IllegalArgumentException(
                     "members must name two different member clusters, but is " + members);

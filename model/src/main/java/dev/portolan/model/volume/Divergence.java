@@ -30,10 +30,6 @@ public record Divergence(Epoch epoch, long bytes, String path) {
      */
     public record Located(
             ClusterName member, String group, String node, Epoch epoch, long bytes, String path) {
-        public Located {
-            node = node == null ? "" : node;
-        }
-
         public Id id() {
             return new Id(group, epoch);
         }

@@ -19,10 +19,6 @@ public record DrillResult(
         long durationSeconds,
         Optional<Long> dataAgeSeconds,
         String failure) {
-    public DrillResult {
-        failure = failure == null ? "" : failure;
-    }
-
     public boolean passed() {
         return failure.isEmpty();
     }

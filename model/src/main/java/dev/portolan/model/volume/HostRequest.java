@@ -6,8 +6,4 @@ package dev.portolan.model.volume;
  * @param port the port on which its agent receives snapshots
  * @param unguarded the reason why the fence does not cover one of those pods; otherwise empty
  */
-public record HostRequest(String node, String address, int port, String unguarded) {
-    public HostRequest {
-        unguarded = unguarded == null ? "" : unguarded;
-    }
-}
+public record HostRequest(String node, String address, int port, String unguarded) {}

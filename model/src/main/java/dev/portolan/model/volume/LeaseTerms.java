@@ -1,7 +1,6 @@
 package dev.portolan.model.volume;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.resource.Json;
 
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +31,7 @@ public record LeaseTerms(
      */
     public record EnforcedRpo(long seconds, List<ClusterName> replicas) {
         public EnforcedRpo {
-            replicas = Json.listOrEmpty(replicas);
+            replicas = List.copyOf(replicas);
         }
     }
 
@@ -47,7 +46,7 @@ public record LeaseTerms(
     }
 
     public LeaseTerms {
-        witnesses = Json.listOrEmpty(witnesses);
+        witnesses = List.copyOf(witnesses);
         if (seconds < 1) {
             throw new IllegalArgumentException(
                     "a lease must last at least one second, not " + seconds);

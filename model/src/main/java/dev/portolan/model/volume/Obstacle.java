@@ -25,10 +25,6 @@ public record Obstacle(Reason reason, String message) {
         TrialFailed
     }
 
-    public Obstacle {
-        message = message == null ? "" : message;
-    }
-
     /** Returns true if the writer no longer has the volume that it wrote, and admits no pod. */
     public boolean meansVolumeLost() {
         return reason == Reason.VolumeEmpty || reason == Reason.VolumeReplaced;

@@ -4,19 +4,20 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.policy.LabelSelector;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.SizeLimit;
 import dev.portolan.model.workload.WorkloadRef;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -59,11 +60,11 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
             List<Divergence.Id> discard) {
         public Spec {
             groups =
-                    groups == null || groups.isEmpty()
+                    groups.isEmpty()
                             ? List.of(new Group("default", LabelSelector.EVERYTHING))
                             : List.copyOf(groups);
-            dependsOn = Json.listOrEmpty(dependsOn);
-            discard = Json.listOrEmpty(discard);
+            dependsOn = List.copyOf(dependsOn);
+            discard = List.copyOf(discard);
             if (hooks.isPresent() && groups.size() > 1) {
                 // One group's `after` could unlock the pod before another group's snapshot.
                 throw new IllegalArgumentException(
@@ -105,6 +106,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
      * @param restorePoints the generations that the members retain, by volume group and newest
      *     first
      */
+    @RecordBuilder
     public record Status(
             Optional<ClusterName> primary,
             Epoch epoch,
@@ -118,7 +120,8 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
             Optional<ClusterName> failbackSuspended,
             Optional<DrillResult> lastDrill,
             List<Divergence.Located> divergences,
-            Map<String, List<RestorePoint>> restorePoints) {
+            Map<String, List<RestorePoint>> restorePoints)
+            implements ProtectedApplicationStatusBuilder.With {
         /** The reason of the conditions while the ReplicationPolicy does not exist. */
         public static final String NO_POLICY = "NoPolicy";
 
@@ -143,12 +146,10 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
 
         public Status {
             epoch = epoch == null ? Epoch.NONE : epoch;
-            phase = phase == null ? "" : phase;
-            reason = reason == null ? "" : reason;
-            replicas = Json.listOrEmpty(replicas);
-            divergences = Json.listOrEmpty(divergences);
-            restorePoints = Json.mapOrEmpty(restorePoints);
-            conditions = Json.listOrEmpty(conditions);
+            replicas = List.copyOf(replicas);
+            divergences = List.copyOf(divergences);
+            restorePoints = ImmutableCopy.of(restorePoints);
+            conditions = List.copyOf(conditions);
         }
 
         /** Returns the member on which the workload must run: the target, or else the primary. */
@@ -157,36 +158,18 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
         }
 
         public Status withPrimary(Optional<ClusterName> newPrimary, Epoch newEpoch) {
-            return with(copy -> {
-                copy.primary = newPrimary;
-                copy.epoch = newEpoch;
-            });
+            return with().primary(newPrimary).epoch(newEpoch).build();
         }
 
         public Status withPhase(String newPhase, String newReason) {
-            return with(copy -> {
-                copy.phase = newPhase;
-                copy.reason = newReason;
-            });
+            return with().phase(newPhase).reason(newReason).build();
         }
 
         public Status withRecoveries(
                 Optional<Recovery> current,
                 Optional<Recovery> last,
                 Optional<ClusterName> suspended) {
-            return with(copy -> {
-                copy.recovery = current;
-                copy.lastRecovery = last;
-                copy.failbackSuspended = suspended;
-            });
-        }
-
-        public Status withDivergences(List<Divergence.Located> newDivergences) {
-            return with(copy -> copy.divergences = newDivergences);
-        }
-
-        public Status withReplicas(List<ReplicaStatus> newReplicas) {
-            return with(copy -> copy.replicas = newReplicas);
+            return with().recovery(current).lastRecovery(last).failbackSuspended(suspended).build();
         }
 
         /** Returns true if a condition has the reason. */
@@ -197,68 +180,6 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
         /** Returns true if every RecoveryOperation would fail, for the {@link #reason}. */
         public boolean refusesOperations() {
             return hasReason(NO_POLICY) || hasReason(STALE_VOLUMES);
-        }
-
-        public Status withConditions(List<Condition> newConditions) {
-            return with(copy -> copy.conditions = newConditions);
-        }
-
-        public Status withTarget(Optional<ClusterName> newTarget) {
-            return with(copy -> copy.target = newTarget);
-        }
-
-        public Status withRestorePoints(Map<String, List<RestorePoint>> newPoints) {
-            return with(copy -> copy.restorePoints = newPoints);
-        }
-
-        private Status with(Consumer<Copy> change) {
-            var copy = new Copy(this);
-            change.accept(copy);
-            return new Status(
-                    copy.primary,
-                    copy.epoch,
-                    copy.phase,
-                    copy.reason,
-                    copy.replicas,
-                    copy.conditions,
-                    copy.target,
-                    copy.recovery,
-                    copy.lastRecovery,
-                    copy.failbackSuspended,
-                    lastDrill,
-                    copy.divergences,
-                    copy.restorePoints);
-        }
-
-        /** The fields that a copy can change. */
-        private static final class Copy {
-            private Optional<ClusterName> primary;
-            private Epoch epoch;
-            private String phase;
-            private String reason;
-            private List<ReplicaStatus> replicas;
-            private List<Condition> conditions;
-            private Optional<ClusterName> target;
-            private Optional<Recovery> recovery;
-            private Optional<Recovery> lastRecovery;
-            private Optional<ClusterName> failbackSuspended;
-            private List<Divergence.Located> divergences;
-            private Map<String, List<RestorePoint>> restorePoints;
-
-            Copy(Status status) {
-                primary = status.primary;
-                epoch = status.epoch;
-                phase = status.phase;
-                reason = status.reason;
-                replicas = status.replicas;
-                conditions = status.conditions;
-                target = status.target;
-                recovery = status.recovery;
-                lastRecovery = status.lastRecovery;
-                failbackSuspended = status.failbackSuspended;
-                divergences = status.divergences;
-                restorePoints = status.restorePoints;
-            }
         }
     }
 

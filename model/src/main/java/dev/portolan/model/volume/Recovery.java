@@ -2,6 +2,8 @@ package dev.portolan.model.volume;
 
 import dev.portolan.model.cluster.ClusterName;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -23,6 +25,7 @@ import java.util.Optional;
  * @param startTime the time at which the old primary was found not ready or was asked to stop
  * @param durationSeconds the time from the start until the new primary was writable, rounded up
  */
+@RecordBuilder
 public record Recovery(
         RecoveryOperation.Type type,
         ClusterName from,
@@ -34,7 +37,8 @@ public record Recovery(
         Optional<Long> maxLossSeconds,
         Optional<Long> enforcedRpoSeconds,
         Instant startTime,
-        Optional<Long> durationSeconds) {
+        Optional<Long> durationSeconds)
+        implements RecoveryBuilder.With {
     public Recovery {
         epoch = epoch == null ? Epoch.NONE : epoch;
         generation = generation == null ? Generation.NONE : generation;
@@ -59,18 +63,7 @@ public record Recovery(
 
     /** Returns this move with the grant that it has reached. */
     public Recovery granted(ClusterName primary, Epoch newEpoch, Generation floor) {
-        return new Recovery(
-                type,
-                from,
-                primary,
-                newEpoch,
-                floor,
-                lostAfter,
-                lostUntil,
-                maxLossSeconds,
-                enforcedRpoSeconds,
-                startTime,
-                durationSeconds);
+        return with().to(primary).epoch(newEpoch).generation(floor).build();
     }
 
     /**
@@ -87,18 +80,13 @@ public record Recovery(
      * lost.
      */
     public Recovery failedOver(Instant snapshotTime, Optional<Long> rpoSeconds) {
-        return new Recovery(
-                RecoveryOperation.Type.Failover,
-                from,
-                to,
-                epoch,
-                generation,
-                lostAfter.filter(snapshotTime::isAfter).or(() -> Optional.of(snapshotTime)),
-                Optional.empty(),
-                Optional.empty(),
-                rpoSeconds,
-                startTime,
-                durationSeconds);
+        return with().type(RecoveryOperation.Type.Failover)
+                .lostAfter(
+                        lostAfter.filter(snapshotTime::isAfter).or(() -> Optional.of(snapshotTime)))
+                .lostUntil(Optional.empty())
+                .maxLossSeconds(Optional.empty())
+                .enforcedRpoSeconds(rpoSeconds)
+                .build();
     }
 
     /** Returns this move as a rollback of its old primary to a restore point of the given time. */
@@ -138,36 +126,16 @@ public record Recovery(
     private Recovery withLostUntil(Instant end, Optional<Long> rpoSeconds) {
         return lostAfter
                 .map(start ->
-                        new Recovery(
-                                type,
-                                from,
-                                to,
-                                epoch,
-                                generation,
-                                lostAfter,
-                                Optional.of(end),
-                                Optional.of(secondsBetween(start, end)),
-                                rpoSeconds,
-                                startTime,
-                                durationSeconds))
+                        with().lostUntil(Optional.of(end))
+                                .maxLossSeconds(Optional.of(secondsBetween(start, end)))
+                                .enforcedRpoSeconds(rpoSeconds)
+                                .build())
                 .orElse(this);
     }
 
     /** Returns this move as completed: the new primary is writable. */
     public Recovery completedAt(Instant now) {
-        return new Recovery(
-                        type,
-                        from,
-                        to,
-                        epoch,
-                        generation,
-                        lostAfter,
-                        lostUntil,
-                        maxLossSeconds,
-                        enforcedRpoSeconds,
-                        startTime,
-                        Optional.of(secondsBetween(startTime, now)))
-                .fencedAt(now);
+        return withDurationSeconds(Optional.of(secondsBetween(startTime, now))).fencedAt(now);
     }
 
     /** Returns the sentence with which events, the log and the command line report this move. */

@@ -3,10 +3,12 @@ package dev.portolan.model.volume;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 import java.time.Instant;
 import java.util.List;
@@ -91,6 +93,7 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
      * @param restorePoints the generation of each volume group that a Restore has chosen
      * @param drill the outcome of a drill, whose operation runs for as long as its copy is kept
      */
+    @RecordBuilder
     public record Status(
             Phase phase,
             String message,
@@ -101,7 +104,8 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
             Optional<Recovery> recovery,
             Optional<DrillResult> drill,
             List<Condition> conditions,
-            Map<String, RestorePoint> restorePoints) {
+            Map<String, RestorePoint> restorePoints)
+            implements RecoveryOperationStatusBuilder.With {
         public static final Status PENDING =
                 new Status(
                         Phase.Pending,
@@ -117,10 +121,9 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
 
         public Status {
             phase = phase == null ? Phase.Pending : phase;
-            message = message == null ? "" : message;
-            startEpochs = Json.mapOrEmpty(startEpochs);
-            restorePoints = Json.mapOrEmpty(restorePoints);
-            conditions = Json.listOrEmpty(conditions);
+            startEpochs = ImmutableCopy.of(startEpochs);
+            restorePoints = ImmutableCopy.of(restorePoints);
+            conditions = List.copyOf(conditions);
         }
 
         /** Returns the status of an operation that starts now. */
@@ -179,33 +182,19 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
         }
 
         public Status withDrill(DrillResult result) {
-            return new Status(
-                    phase,
-                    message,
-                    target,
-                    startEpochs,
-                    startTime,
-                    completionTime,
-                    recovery,
-                    Optional.of(result),
-                    conditions,
-                    restorePoints);
+            return withDrill(Optional.of(result));
         }
 
         private Status next(Phase nextPhase, Condition condition, Optional<Recovery> result) {
-            return new Status(
-                    nextPhase,
-                    condition.message(),
-                    target,
-                    startEpochs,
-                    startTime,
-                    nextPhase == Phase.Running
-                            ? Optional.empty()
-                            : Optional.of(condition.lastTransitionTime()),
-                    result,
-                    drill,
-                    condition.mergeInto(conditions),
-                    restorePoints);
+            return with().phase(nextPhase)
+                    .message(condition.message())
+                    .completionTime(
+                            nextPhase == Phase.Running
+                                    ? Optional.empty()
+                                    : Optional.of(condition.lastTransitionTime()))
+                    .recovery(result)
+                    .conditions(condition.mergeInto(conditions))
+                    .build();
         }
 
         /** Returns the reason of the condition {@value #SUCCEEDED}, or an empty string. */

@@ -5,6 +5,8 @@ import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.quantity.DurationParser;
 import dev.portolan.model.resource.Document;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +40,7 @@ public record ReplicationPolicy(String name, Spec spec) {
      * @param skipOwners whether a restore leaves the owners of files to the storage, for volumes
      *     that refuse {@code chown}
      */
+    @RecordBuilder
     public record Spec(
             String rpo,
             boolean enforceRpo,
@@ -50,22 +53,23 @@ public record ReplicationPolicy(String name, Spec spec) {
             Optional<String> bandwidthLimit,
             SnapshotMethod snapshotMethod,
             Optional<CsiAddons> csiAddons,
-            boolean skipOwners) {
+            boolean skipOwners)
+            implements ReplicationPolicySpecBuilder.With {
         public Spec {
-            rpo = rpo == null ? "5m" : rpo;
+            rpo = rpo.isEmpty() ? "5m" : rpo;
             DurationParser.parse(rpo);
             replicas = replicas == 0 ? 1 : replicas;
             if (replicas < 1) {
                 throw new IllegalArgumentException(
                         "replicas must be at least 1, but are " + replicas);
             }
-            spreadBy = spreadBy == null ? "region" : spreadBy;
+            spreadBy = spreadBy.isEmpty() ? "region" : spreadBy;
             fencing = fencing == null ? new Fencing("30s") : fencing;
             autoFailover =
                     autoFailover == null
                             ? new AutoFailover(false, "10m", Optional.empty())
                             : autoFailover;
-            storageClassMap = storageClassMap == null ? Map.of() : Map.copyOf(storageClassMap);
+            storageClassMap = Map.copyOf(storageClassMap);
             retention = retention == null ? Retention.DEFAULT : retention;
             snapshotMethod = snapshotMethod == null ? SnapshotMethod.Auto : snapshotMethod;
             if (bandwidthLimit.filter(limit -> Bytes.parse(limit).value() < 1024).isPresent()) {
@@ -90,19 +94,10 @@ public record ReplicationPolicy(String name, Spec spec) {
         }
 
         public Spec withCsiAddons(Optional<CsiAddons> newCsiAddons) {
-            return new Spec(
-                    rpo,
-                    enforceRpo && newCsiAddons.isEmpty(),
-                    newCsiAddons.isPresent() ? 1 : replicas,
-                    spreadBy,
-                    fencing,
-                    autoFailover,
-                    storageClassMap,
-                    retention,
-                    bandwidthLimit,
-                    snapshotMethod,
-                    newCsiAddons,
-                    skipOwners);
+            return with().enforceRpo(enforceRpo && newCsiAddons.isEmpty())
+                    .replicas(newCsiAddons.isPresent() ? 1 : replicas)
+                    .csiAddons(newCsiAddons)
+                    .build();
         }
 
         public MoverSettings moverSettings() {
@@ -133,7 +128,7 @@ public record ReplicationPolicy(String name, Spec spec) {
      */
     public record Fencing(String leaseTtl) {
         public Fencing {
-            leaseTtl = leaseTtl == null ? "30s" : leaseTtl;
+            leaseTtl = leaseTtl.isEmpty() ? "30s" : leaseTtl;
             DurationParser.parse(leaseTtl);
         }
 
@@ -150,7 +145,7 @@ public record ReplicationPolicy(String name, Spec spec) {
      */
     public record AutoFailover(boolean enabled, String after, Optional<String> maxLag) {
         public AutoFailover {
-            after = after == null ? "10m" : after;
+            after = after.isEmpty() ? "10m" : after;
             DurationParser.parse(after);
             maxLag.ifPresent(DurationParser::parse);
         }

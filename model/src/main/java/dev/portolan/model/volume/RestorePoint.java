@@ -1,7 +1,6 @@
 package dev.portolan.model.volume;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.resource.Json;
 
 import java.time.Instant;
 import java.util.List;
@@ -30,11 +29,7 @@ public record RestorePoint(Generation generation, Instant time, Optional<Source>
      * @param group the group whose snapshots it holds, as {@link GroupName#toString()} formats it
      * @param copy the name of a {@link RetainedCopy}; empty for the member's replica of that group
      */
-    public record Source(ClusterName member, String group, String copy) {
-        public Source {
-            copy = copy == null ? "" : copy;
-        }
-    }
+    public record Source(ClusterName member, String group, String copy) {}
 
     public RestorePoint heldBy(Source holder) {
         return new RestorePoint(generation, time, Optional.of(holder));
@@ -54,8 +49,8 @@ public record RestorePoint(Generation generation, Instant time, Optional<Source>
         public static final Report NONE = new Report(List.of(), Generation.NONE, List.of());
 
         public Report {
-            points = Json.listOrEmpty(points);
-            beforeLosses = Json.listOrEmpty(beforeLosses);
+            points = List.copyOf(points);
+            beforeLosses = List.copyOf(beforeLosses);
             prepared = prepared == null ? Generation.NONE : prepared;
         }
 

@@ -58,12 +58,11 @@ public record RetainedCopy(String name, Spec spec, Status status) {
             long bytes,
             Instant keepUntil) {
         public Status {
-            if (member == null || group == null || keepUntil == null) {
+            if (member == null || group.isEmpty() || keepUntil == null) {
                 throw new IllegalArgumentException("member, group and keepUntil are required");
             }
             var _ = GroupName.parse(group);
-            node = node == null ? "" : node;
-            points = Json.listOrEmpty(points);
+            points = List.copyOf(points);
         }
     }
 

@@ -32,7 +32,7 @@ public record Retention(int latest, int minutely, int hourly, int daily, String 
         if (latest < 0 || minutely < 0 || hourly < 0 || daily < 0) {
             throw new IllegalArgumentException("retention counts must not be negative");
         }
-        gracePeriod = gracePeriod == null ? DEFAULT_GRACE_PERIOD : gracePeriod;
+        gracePeriod = gracePeriod.isEmpty() ? DEFAULT_GRACE_PERIOD : gracePeriod;
         DurationParser.parse(gracePeriod);
     }
 

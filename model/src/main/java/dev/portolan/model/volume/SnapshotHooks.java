@@ -1,7 +1,5 @@
 package dev.portolan.model.volume;
 
-import dev.portolan.model.resource.Json;
-
 import java.time.Duration;
 import java.util.List;
 
@@ -22,9 +20,8 @@ public record SnapshotHooks(
     private static final int MAX_TIMEOUT_SECONDS = 120;
 
     public SnapshotHooks {
-        container = container == null ? "" : container;
-        before = Json.listOrEmpty(before);
-        after = Json.listOrEmpty(after);
+        before = List.copyOf(before);
+        after = List.copyOf(after);
         timeoutSeconds = timeoutSeconds == 0 ? DEFAULT_TIMEOUT_SECONDS : timeoutSeconds;
         if (before.isEmpty()) {
             throw new IllegalArgumentException("before must name a command");

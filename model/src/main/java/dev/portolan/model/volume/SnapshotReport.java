@@ -14,8 +14,4 @@ public record SnapshotReport(Source source, boolean fallback, String reason) {
         VolumeSnapshot,
         VolumeGroupSnapshot
     }
-
-    public SnapshotReport {
-        reason = reason == null ? "" : reason;
-    }
 }

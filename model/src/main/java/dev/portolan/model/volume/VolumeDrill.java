@@ -1,7 +1,7 @@
 package dev.portolan.model.volume;
 
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 
@@ -34,14 +34,14 @@ public record VolumeDrill(Namespace namespace, String name, Spec spec, Status st
      */
     public record Spec(String application, Map<String, List<String>> groups) {
         public Spec {
-            groups = Json.mapOrEmpty(groups);
+            groups = ImmutableCopy.of(groups);
         }
     }
 
     /** The finished restores, by the group's name. */
     public record Status(Map<String, Restore> groups) {
         public Status {
-            groups = Json.mapOrEmpty(groups);
+            groups = ImmutableCopy.of(groups);
         }
     }
 
@@ -51,11 +51,7 @@ public record VolumeDrill(Namespace namespace, String name, Spec spec, Status st
      * @param cutTime the time at which the primary took the snapshot; empty after a failure
      * @param failure the reason why the restore failed; otherwise empty
      */
-    public record Restore(Instant startTime, Optional<Instant> cutTime, String failure) {
-        public Restore {
-            failure = failure == null ? "" : failure;
-        }
-    }
+    public record Restore(Instant startTime, Optional<Instant> cutTime, String failure) {}
 
     /** Returns the name of the claim that a drill fills with the content of a real one. */
     public static String claimName(String drill, String realClaim) {

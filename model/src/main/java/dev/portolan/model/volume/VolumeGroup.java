@@ -4,10 +4,12 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 import java.util.List;
 import java.util.Map;
@@ -62,6 +64,7 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
      * @param trial a token that asks for a trial restore before a planned move or a Restore;
      *     otherwise empty
      */
+    @RecordBuilder
     public record Spec(
             String group,
             Role role,
@@ -79,15 +82,15 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
             List<Epoch> discardDivergences,
             MoverSettings mover,
             Optional<Rollback> rollback,
-            String trial) {
+            String trial)
+            implements VolumeGroupSpecBuilder.With {
         public Spec {
-            trial = trial == null ? "" : trial;
-            claims = Json.listOrEmpty(claims);
+            claims = List.copyOf(claims);
             claims.forEach(VolumeGroup::requireClaimName);
-            sendTo = Json.listOrEmpty(sendTo);
-            storage = Json.listOrEmpty(storage);
+            sendTo = List.copyOf(sendTo);
+            storage = List.copyOf(storage);
             workload = workload == null ? Workload.DEFAULT : workload;
-            discardDivergences = Json.listOrEmpty(discardDivergences);
+            discardDivergences = List.copyOf(discardDivergences);
             mover = mover == null ? MoverSettings.DEFAULT : mover;
         }
 
@@ -113,67 +116,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
                     "");
         }
 
-        public Spec withTerm(Term newTerm) {
-            return new Spec(
-                    group,
-                    role,
-                    claims,
-                    epoch,
-                    newTerm,
-                    promote,
-                    sendTo,
-                    intervalSeconds,
-                    renewed,
-                    primary,
-                    storage,
-                    workload,
-                    lease,
-                    discardDivergences,
-                    mover,
-                    rollback,
-                    trial);
-        }
-
-        public Spec withPrimary(Optional<ClusterName> newPrimary) {
-            return new Spec(
-                    group,
-                    role,
-                    claims,
-                    epoch,
-                    term,
-                    promote,
-                    sendTo,
-                    intervalSeconds,
-                    renewed,
-                    newPrimary,
-                    storage,
-                    workload,
-                    lease,
-                    discardDivergences,
-                    mover,
-                    rollback,
-                    trial);
-        }
-
         public Spec withLease(Optional<LeaseTerms> newLease, long newRenewed) {
-            return new Spec(
-                    group,
-                    role,
-                    claims,
-                    epoch,
-                    term,
-                    promote,
-                    sendTo,
-                    intervalSeconds,
-                    newRenewed,
-                    primary,
-                    storage,
-                    workload,
-                    newLease,
-                    discardDivergences,
-                    mover,
-                    rollback,
-                    trial);
+            return with().renewed(newRenewed).lease(newLease).build();
         }
     }
 
@@ -218,14 +162,11 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
             ClaimSource source) {
         public ClaimStorage {
             requireClaimName(claim);
-            storageClass = storageClass == null ? "" : storageClass;
-            size = size == null ? "1Gi" : size;
+            size = size.isEmpty() ? "1Gi" : size;
             accessModes =
-                    accessModes == null || accessModes.isEmpty()
-                            ? List.of("ReadWriteOnce")
-                            : List.copyOf(accessModes);
-            labels = Json.mapOrEmpty(labels);
-            volumeMode = volumeMode == null ? "Filesystem" : volumeMode;
+                    accessModes.isEmpty() ? List.of("ReadWriteOnce") : List.copyOf(accessModes);
+            labels = ImmutableCopy.of(labels);
+            volumeMode = volumeMode.isEmpty() ? "Filesystem" : volumeMode;
             source = source == null ? ClaimSource.Template : source;
         }
 
@@ -271,10 +212,6 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
      */
     public record LeaseStatus(long version, long seconds, long request, String paused) {
         public static final LeaseStatus NONE = new LeaseStatus(0, 0, 0, "");
-
-        public LeaseStatus {
-            paused = paused == null ? "" : paused;
-        }
     }
 
     /**
@@ -294,11 +231,6 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
      */
     public record TrialResult(String token, String failure, boolean pending) {
         public static final TrialResult NONE = new TrialResult("", "", false);
-
-        public TrialResult {
-            token = token == null ? "" : token;
-            failure = failure == null ? "" : failure;
-        }
     }
 
     /** The newest generation acknowledged by one target. */
@@ -308,7 +240,7 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
      * Validates a claim's name, because tenants choose it and agents use it in file paths and URLs.
      */
     private static void requireClaimName(String name) {
-        if (name == null || !CLAIM_NAME.matcher(name).matches()) {
+        if (!CLAIM_NAME.matcher(name).matches()) {
             throw new IllegalArgumentException(
                     "\""
                             + name

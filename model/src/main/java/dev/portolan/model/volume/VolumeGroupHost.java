@@ -1,6 +1,8 @@
 package dev.portolan.model.volume;
 
-import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ImmutableCopy;
+
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 import java.util.Collections;
 import java.util.List;
@@ -22,6 +24,7 @@ import java.util.Optional;
  *     that this member has lost
  * @param snapshots the way in which a primary on a real node takes snapshots
  */
+@RecordBuilder
 public record VolumeGroupHost(
         String node,
         String address,
@@ -31,15 +34,13 @@ public record VolumeGroupHost(
         Map<String, String> volumes,
         Generation usedGenerations,
         Optional<HostRequest> request,
-        Optional<SnapshotReport> snapshots) {
+        Optional<SnapshotReport> snapshots)
+        implements VolumeGroupHostBuilder.With {
     public static final VolumeGroupHost NONE = of("", "", false, "", Epoch.NONE);
 
     public VolumeGroupHost {
-        node = node == null ? "" : node;
-        address = address == null ? "" : address;
-        unguarded = unguarded == null ? "" : unguarded;
         writer = writer == null ? Epoch.NONE : writer;
-        volumes = Json.mapOrEmpty(volumes);
+        volumes = ImmutableCopy.of(volumes);
         usedGenerations = usedGenerations == null ? Generation.NONE : usedGenerations;
     }
 
@@ -60,70 +61,17 @@ public record VolumeGroupHost(
 
     /** Returns this report together with what other nodes have written to the stored one. */
     public VolumeGroupHost mergedWith(VolumeGroupHost stored) {
-        return new VolumeGroupHost(
-                node,
-                address,
-                awaitingPod,
-                unguarded.isEmpty()
-                        ? stored.request().map(HostRequest::unguarded).orElse("")
-                        : unguarded,
-                writer,
-                volumes,
-                stored.usedGenerations(),
-                stored.request(),
-                snapshots);
-    }
-
-    public VolumeGroupHost withRequest(Optional<HostRequest> newRequest) {
-        return new VolumeGroupHost(
-                node,
-                address,
-                awaitingPod,
-                unguarded,
-                writer,
-                volumes,
-                usedGenerations,
-                newRequest,
-                snapshots);
-    }
-
-    public VolumeGroupHost withSnapshots(Optional<SnapshotReport> newSnapshots) {
-        return new VolumeGroupHost(
-                node,
-                address,
-                awaitingPod,
-                unguarded,
-                writer,
-                volumes,
-                usedGenerations,
-                request,
-                newSnapshots);
-    }
-
-    public VolumeGroupHost withVolumes(Map<String, String> newVolumes) {
-        return new VolumeGroupHost(
-                node,
-                address,
-                awaitingPod,
-                unguarded,
-                writer,
-                newVolumes,
-                usedGenerations,
-                request,
-                snapshots);
+        return with().unguarded(
+                        unguarded.isEmpty()
+                                ? stored.request().map(HostRequest::unguarded).orElse("")
+                                : unguarded)
+                .usedGenerations(stored.usedGenerations())
+                .request(stored.request())
+                .build();
     }
 
     /** Returns this report with {@link #usedGenerations} raised to at least a number. */
     public VolumeGroupHost withUsed(Generation number) {
-        return new VolumeGroupHost(
-                node,
-                address,
-                awaitingPod,
-                unguarded,
-                writer,
-                volumes,
-                Collections.max(List.of(usedGenerations, number)),
-                request,
-                snapshots);
+        return withUsedGenerations(Collections.max(List.of(usedGenerations, number)));
     }
 }

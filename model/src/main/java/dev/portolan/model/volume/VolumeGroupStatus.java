@@ -2,18 +2,19 @@ package dev.portolan.model.volume;
 
 import dev.portolan.model.cluster.Gateway;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.volume.VolumeGroup.LeaseStatus;
 import dev.portolan.model.volume.VolumeGroup.StepDown;
 import dev.portolan.model.volume.VolumeGroup.TargetProgress;
 import dev.portolan.model.volume.VolumeGroup.TrialResult;
+
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 import java.net.URI;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * The state of a {@link VolumeGroup} that the member's agent reports.
@@ -32,6 +33,7 @@ import java.util.function.Consumer;
  * @param divergences the unreplicated writes that this member kept when it lost the primary role
  * @param retained the generations to which this member can roll back
  */
+@RecordBuilder
 public record VolumeGroupStatus(
         Epoch epochSeen,
         boolean writable,
@@ -51,7 +53,8 @@ public record VolumeGroupStatus(
         List<Divergence> divergences,
         RestorePoint.Report retained,
         Optional<Obstacle> obstacle,
-        TrialResult trial) {
+        TrialResult trial)
+        implements VolumeGroupStatusBuilder.With {
     public static final VolumeGroupStatus EMPTY =
             new VolumeGroupStatus(
                     Epoch.NONE,
@@ -78,11 +81,10 @@ public record VolumeGroupStatus(
         epochSeen = epochSeen == null ? Epoch.NONE : epochSeen;
         generation = generation == null ? Generation.NONE : generation;
         consistency = consistency == null ? SnapshotConsistency.Crash : consistency;
-        claimBytes = Json.mapOrEmpty(claimBytes);
-        sent = Json.listOrEmpty(sent);
-        divergences = Json.listOrEmpty(divergences);
+        claimBytes = ImmutableCopy.of(claimBytes);
+        sent = List.copyOf(sent);
+        divergences = List.copyOf(divergences);
         retained = retained == null ? RestorePoint.Report.NONE : retained;
-        message = message == null ? "" : message;
         trial = trial == null ? TrialResult.NONE : trial;
         generationEpoch = generationEpoch == null ? Epoch.NONE : generationEpoch;
         lease = lease == null ? LeaseStatus.NONE : lease;
@@ -108,11 +110,7 @@ public record VolumeGroupStatus(
 
     public VolumeGroupStatus withFencing(
             Epoch newEpochSeen, boolean newWritable, Optional<StepDown> newStepDown) {
-        return with(copy -> {
-            copy.epochSeen = newEpochSeen;
-            copy.writable = newWritable;
-            copy.stepDown = newStepDown;
-        });
+        return with().epochSeen(newEpochSeen).writable(newWritable).stepDown(newStepDown).build();
     }
 
     public VolumeGroupStatus withGeneration(
@@ -120,110 +118,14 @@ public record VolumeGroupStatus(
             Generation newGeneration,
             Optional<Instant> newCutTime,
             boolean newVerified) {
-        return with(copy -> {
-            copy.generation = newGeneration;
-            copy.cutTime = newCutTime;
-            copy.verified = newVerified;
-            copy.generationEpoch = newGenerationEpoch;
-        });
+        return with().generation(newGeneration)
+                .cutTime(newCutTime)
+                .verified(newVerified)
+                .generationEpoch(newGenerationEpoch)
+                .build();
     }
 
     public VolumeGroupStatus withTransfers(int newReceiverPort, List<TargetProgress> newSent) {
-        return with(copy -> {
-            copy.sent = newSent;
-            copy.receiverPort = newReceiverPort;
-        });
-    }
-
-    public VolumeGroupStatus withMessage(String newMessage) {
-        return with(copy -> copy.message = newMessage);
-    }
-
-    public VolumeGroupStatus withWitnessPort(int newWitnessPort) {
-        return with(copy -> copy.witnessPort = newWitnessPort);
-    }
-
-    public VolumeGroupStatus withLease(LeaseStatus newLease) {
-        return with(copy -> copy.lease = newLease);
-    }
-
-    public VolumeGroupStatus withHost(VolumeGroupHost newHost) {
-        return with(copy -> copy.host = newHost);
-    }
-
-    public VolumeGroupStatus withRetained(RestorePoint.Report newRetained) {
-        return with(copy -> copy.retained = newRetained);
-    }
-
-    public VolumeGroupStatus withObstacle(Optional<Obstacle> newObstacle) {
-        return with(copy -> copy.obstacle = newObstacle);
-    }
-
-    public VolumeGroupStatus withTrial(TrialResult newTrial) {
-        return with(copy -> copy.trial = newTrial);
-    }
-
-    private VolumeGroupStatus with(Consumer<Copy> change) {
-        var copy = new Copy(this);
-        change.accept(copy);
-        return new VolumeGroupStatus(
-                copy.epochSeen,
-                copy.writable,
-                copy.generation,
-                copy.cutTime,
-                copy.verified,
-                consistency,
-                claimBytes,
-                copy.sent,
-                copy.receiverPort,
-                copy.message,
-                copy.generationEpoch,
-                copy.stepDown,
-                copy.witnessPort,
-                copy.lease,
-                copy.host,
-                divergences,
-                copy.retained,
-                copy.obstacle,
-                copy.trial);
-    }
-
-    /** The fields that a copy can change. */
-    private static final class Copy {
-        private Epoch epochSeen;
-        private boolean writable;
-        private Generation generation;
-        private Optional<Instant> cutTime;
-        private boolean verified;
-        private List<TargetProgress> sent;
-        private int receiverPort;
-        private String message;
-        private Epoch generationEpoch;
-        private Optional<StepDown> stepDown;
-        private int witnessPort;
-        private LeaseStatus lease;
-        private VolumeGroupHost host;
-        private RestorePoint.Report retained;
-        private Optional<Obstacle> obstacle;
-        private TrialResult trial;
-
-        Copy(VolumeGroupStatus status) {
-            epochSeen = status.epochSeen;
-            writable = status.writable;
-            generation = status.generation;
-            cutTime = status.cutTime;
-            verified = status.verified;
-            sent = status.sent;
-            receiverPort = status.receiverPort;
-            message = status.message;
-            generationEpoch = status.generationEpoch;
-            stepDown = status.stepDown;
-            witnessPort = status.witnessPort;
-            lease = status.lease;
-            host = status.host;
-            retained = status.retained;
-            obstacle = status.obstacle;
-            trial = status.trial;
-        }
+        return with().sent(newSent).receiverPort(newReceiverPort).build();
     }
 }

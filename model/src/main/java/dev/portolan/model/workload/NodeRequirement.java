@@ -1,12 +1,15 @@
 package dev.portolan.model.workload;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+
 import dev.portolan.model.cluster.NodePool;
-import dev.portolan.model.resource.Json;
 
 import java.util.List;
 
 /** One condition on a node's labels: Kubernetes' {@code NodeSelectorRequirement}. */
-public record NodeRequirement(String key, Operator operator, List<String> values) {
+public record NodeRequirement(
+        @JsonSetter(nulls = Nulls.SET) String key, Operator operator, List<String> values) {
     public enum Operator {
         In,
         NotIn,
@@ -21,7 +24,7 @@ public record NodeRequirement(String key, Operator operator, List<String> values
             throw new IllegalArgumentException(
                     "a node selector requirement needs a key and an operator");
         }
-        values = Json.listOrEmpty(values);
+        values = List.copyOf(values);
     }
 
     static NodeRequirement equalTo(String key, String value) {

@@ -9,6 +9,8 @@ import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +34,7 @@ import java.util.Set;
  * @param gang the gang with which it is scheduled all-or-nothing; empty if it is scheduled alone
  * @param overridden the members in which overrides change the pods, or fail
  */
+@RecordBuilder
 public record Workload(
         WorkloadRef ref,
         Map<String, String> labels,
@@ -45,7 +48,8 @@ public record Workload(
         List<ResourceKey> dependencies,
         Priority priority,
         Optional<WorkloadGang> gang,
-        Map<ClusterName, MemberDemand> overridden) {
+        Map<ClusterName, MemberDemand> overridden)
+        implements WorkloadBuilder.With {
     /**
      * The annotation that lists the services which a workload calls, comma-separated, each as
      * {@code name} or {@code namespace/name}.
@@ -94,23 +98,6 @@ public record Workload(
                 priority,
                 gang,
                 Map.of());
-    }
-
-    public Workload withOverridden(Map<ClusterName, MemberDemand> demands) {
-        return new Workload(
-                ref,
-                labels,
-                replicas,
-                request,
-                nodeConstraints,
-                apis,
-                volumes,
-                calls,
-                serves,
-                dependencies,
-                priority,
-                gang,
-                demands);
     }
 
     /** Returns the pods that the workload asks for in a member. */

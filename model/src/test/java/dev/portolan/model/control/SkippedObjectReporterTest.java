@@ -28,13 +28,10 @@ final class SkippedObjectReporterTest {
                         Revision.ZERO,
                         Revision.ZERO,
                         Document.empty());
-        Runnable failing =
-                () -> {
-                    throw new DocumentException("spec", "x".repeat(100_000));
-                };
+        var failure = new DocumentException("spec", "x".repeat(100_000));
 
-        reporter.runIsolated(object, failing);
-        reporter.runIsolated(object, failing);
+        reporter.report(object, failure);
+        reporter.report(object, failure);
 
         assertThat(events).singleElement().asString().contains("spec: xxx").hasSize(2_048);
         assertThat(logged).containsExactly(object.key());

@@ -40,7 +40,7 @@ class ImmutableCopyTest {
         Map<CollidingKey, Integer> map = new TreeMap<>();
         IntStream.range(0, 5_000).forEach(i -> map.put(new CollidingKey(i, comparisons), i));
 
-        assertThat(Json.mapOrEmpty(map)).hasSize(5_000);
+        assertThat(ImmutableCopy.of(map)).hasSize(5_000);
         assertThat(ImmutableCopy.of(map.keySet())).hasSize(5_000);
 
         assertThat(comparisons)

@@ -19,6 +19,8 @@ import dev.portolan.model.volume.GateContainer;
 import dev.portolan.model.workload.JobOutcome;
 import dev.portolan.model.workload.WorkloadInterpreter;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -40,6 +42,7 @@ import java.util.stream.Collectors;
  * @param overrides the rules that change the copies in some members
  * @param pins the versions that a staged rollout gives members in place of template and overrides
  */
+@RecordBuilder
 public record DesiredObject(
         StoredObject template,
         int asked,
@@ -48,7 +51,8 @@ public record DesiredObject(
         Map<String, String> substituteClasses,
         Optional<CustomWorkload> custom,
         Overrides overrides,
-        ContentPins pins) {
+        ContentPins pins)
+        implements DesiredObjectBuilder.With {
 
     /**
      * The interpretation of a custom object as a workload.
@@ -87,39 +91,18 @@ public record DesiredObject(
     }
 
     DesiredObject withProtection(boolean gated, Map<String, String> classes) {
-        return new DesiredObject(template, asked, shares, gated, classes, custom, overrides, pins);
+        return with().isProtected(gated).substituteClasses(classes).build();
     }
 
     DesiredObject withCustom(CustomWorkload workload) {
-        return new DesiredObject(
-                template,
-                asked,
-                shares,
-                isProtected,
-                substituteClasses,
-                Optional.of(workload),
-                overrides,
-                pins);
-    }
-
-    public DesiredObject withPins(ContentPins newPins) {
-        return new DesiredObject(
-                template,
-                asked,
-                shares,
-                isProtected,
-                substituteClasses,
-                custom,
-                overrides,
-                newPins);
+        return withCustom(Optional.of(workload));
     }
 
     /** Returns a dependency that also goes to further members. */
     public DesiredObject alsoIn(Collection<ClusterName> members) {
         Map<ClusterName, Integer> all = new HashMap<>(shares);
         members.forEach(member -> all.putIfAbsent(member, 0));
-        return new DesiredObject(
-                template, asked, all, isProtected, substituteClasses, custom, overrides, pins);
+        return withShares(all);
     }
 
     /**
@@ -132,22 +115,16 @@ public record DesiredObject(
         }
         ContentPins.Pin pin = pins.of(member);
         return pin instanceof ContentPins.Pin.Snapshot snapshot
-                ? new DesiredObject(
-                        new StoredObject(
-                                key(), template.created(), template.revision(), snapshot.content()),
-                        asked,
-                        shares,
-                        isProtected,
-                        substituteClasses,
-                        custom,
-                        snapshot.overrides(),
-                        ContentPins.everywhere(pin))
+                ? with().template(
+                                new StoredObject(
+                                        key(),
+                                        template.created(),
+                                        template.revision(),
+                                        snapshot.content()))
+                        .overrides(snapshot.overrides())
+                        .pins(ContentPins.everywhere(pin))
+                        .build()
                 : withPins(ContentPins.everywhere(pin));
-    }
-
-    public DesiredObject withOverrides(Overrides rules) {
-        return new DesiredObject(
-                template, asked, shares, isProtected, substituteClasses, custom, rules, pins);
     }
 
     /**
@@ -160,16 +137,14 @@ public record DesiredObject(
         return switch (overrides.apply(template.content(), member)) {
             case OverrideResult.Failed failed -> throw new OverrideFailure(failed);
             case OverrideResult.Applied(Document content) ->
-                    new DesiredObject(
-                            new StoredObject(
-                                    key(), template.created(), template.revision(), content),
-                            asked,
-                            shares,
-                            isProtected,
-                            substituteClasses,
-                            custom,
-                            new Overrides(overrides.variantFor(member).rules()),
-                            pins);
+                    with().template(
+                                    new StoredObject(
+                                            key(),
+                                            template.created(),
+                                            template.revision(),
+                                            content))
+                            .overrides(new Overrides(overrides.variantFor(member).rules()))
+                            .build();
         };
     }
 
@@ -189,16 +164,7 @@ public record DesiredObject(
         StoredObject theirs = other.template;
         return !JobOutcome.appliesTo(key().type())
                 && template.created().equals(theirs.created())
-                && other.equals(
-                        new DesiredObject(
-                                theirs,
-                                asked,
-                                shares,
-                                isProtected,
-                                substituteClasses,
-                                custom,
-                                overrides,
-                                pins))
+                && other.equals(withTemplate(theirs))
                 && withoutStatus(template).equals(withoutStatus(theirs));
     }
 

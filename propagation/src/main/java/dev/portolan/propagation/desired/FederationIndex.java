@@ -15,7 +15,7 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.CustomKind;
 import dev.portolan.propagation.apply.DesiredObject;
-import dev.portolan.propagation.apply.DesiredObjectBuilder;
+import dev.portolan.propagation.apply.DesiredObjectFactory;
 import dev.portolan.propagation.apply.DesiredState;
 import dev.portolan.propagation.apply.NamespaceHolds;
 import dev.portolan.propagation.apply.PlacedWorkload;
@@ -111,7 +111,7 @@ public final class FederationIndex {
         protection.forEach(key -> placements.markAll(key, outdated));
 
         var builder =
-                new DesiredObjectBuilder(
+                new DesiredObjectFactory(
                         objects::find, recovery::protectionOf, this::drillMembersOf);
         var reader = new PropagationControlsReader(objects::find, deleted);
         failed.removeAll(outdated.objects());
@@ -226,7 +226,7 @@ public final class FederationIndex {
         }
     }
 
-    private void updateUnstaged(ResourceKey key, DesiredObjectBuilder builder) {
+    private void updateUnstaged(ResourceKey key, DesiredObjectFactory builder) {
         List<PlacedWorkload> users = placements.currentUsersOf(key);
         Optional<DesiredObject> desired = builder.build(key, users);
         unstaged = unstaged.updated(key, desired);

@@ -35,12 +35,12 @@ final class RecoveryIndex {
     private final Map<ResourceKey, RecoveryOperation> runningDrills = new HashMap<>();
     private SetMultimap<ResourceKey, ClusterName> drillMembers = HashMultimap.create();
 
-    /** See {@link DesiredObjectBuilder#protections}. */
+    /** See {@link DesiredObjectFactory#protections}. */
     Optional<VolumeProtection> protectionOf(ResourceKey workload) {
         return Optional.ofNullable(protections.get(workload));
     }
 
-    /** See {@link DesiredObjectBuilder#drillMembers}. */
+    /** See {@link DesiredObjectFactory#drillMembers}. */
     Set<ClusterName> drillMembersOf(ResourceKey key) {
         return drillMembers.get(key);
     }

@@ -3,7 +3,6 @@ package dev.portolan.propagation.diff;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
 
 import java.util.List;
 import java.util.Optional;
@@ -18,9 +17,9 @@ public record FleetDiff(List<CopyChange> copies, List<Move> moves, List<String> 
     public static final String PATH = "/portolan/v1/diff";
 
     public FleetDiff {
-        copies = Json.listOrEmpty(copies);
-        moves = Json.listOrEmpty(moves);
-        notes = Json.listOrEmpty(notes);
+        copies = List.copyOf(copies);
+        moves = List.copyOf(moves);
+        notes = List.copyOf(notes);
     }
 
     /**
@@ -52,9 +51,8 @@ public record FleetDiff(List<CopyChange> copies, List<Move> moves, List<String> 
             int unplaced,
             String reason) {
         public Move {
-            before = Json.listOrEmpty(before);
-            after = Json.listOrEmpty(after);
-            reason = reason == null ? "" : reason;
+            before = List.copyOf(before);
+            after = List.copyOf(after);
         }
     }
 

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reduces a member's objects to the fields that {@link MemberViewBuilder} and {@link ObservedPod}
+ * Reduces a member's objects to the fields that {@link MemberViewUpdater} and {@link ObservedPod}
  * read, before they enter the informer cache. This saves memory, because controllers copy a
  * template of up to 1.5 MB into every pod, ReplicaSet, Job and claim. Propagated objects stay
  * complete for drift detection, but are kept as bytes. Pure.

@@ -81,7 +81,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
     private ApiCatalog discovered = ApiCatalog.EMPTY;
 
     /** Absent if the next observation must start from nothing. Guarded by this. */
-    private @Nullable MemberViewBuilder builder;
+    private @Nullable MemberViewUpdater builder;
 
     private volatile Map<ResourceKey, List<Document>> podsByWorkload = Map.of();
 
@@ -273,16 +273,16 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
             return false;
         }
         Instant now = clock.instant();
-        MemberViewBuilder views =
+        MemberViewUpdater views =
                 builder == null || probation.isDueToEnd(now)
-                        ? new MemberViewBuilder(
+                        ? new MemberViewUpdater(
                                 connection.member(), federation, probation::readyLimit)
                         : builder;
         builder = null; // A builder that throws is not used again.
         probation.recordObservation(snapshot.all(ResourceType.PODS), now);
         MemberView.Observation observation =
                 views.next(
-                        new MemberViewBuilder.Input(
+                        new MemberViewUpdater.Input(
                                 snapshot,
                                 context.desiredState(),
                                 context.exports(),

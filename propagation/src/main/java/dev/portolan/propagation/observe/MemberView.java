@@ -13,10 +13,11 @@ import dev.portolan.model.workload.ServiceRef;
 import dev.portolan.propagation.apply.ControlFinding;
 import dev.portolan.propagation.apply.MemberFacts;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /**
  * The leader's current knowledge of one member cluster. The prober and the controllers of
@@ -33,6 +34,7 @@ import java.util.function.Consumer;
  * @param findings the writes that the propagation controls prevent
  * @param planned whether this leader has planned all objects of the member once
  */
+@RecordBuilder
 public record MemberView(
         ClusterName member,
         MemberHealth health,
@@ -49,7 +51,8 @@ public record MemberView(
         Map<ResourceKey, String> problems,
         MemberFacts facts,
         Map<ResourceKey, ControlFinding> findings,
-        boolean planned) {
+        boolean planned)
+        implements MemberViewBuilder.With {
     public MemberView {
         namespaces = PersistentSet.copyOf(namespaces);
         workloads = PersistentMap.copyOf(workloads);
@@ -102,88 +105,36 @@ public record MemberView(
                 .map(WorkloadReport::desired);
     }
 
-    MemberView withHealth(MemberHealth newHealth) {
-        return with(builder -> builder.health = newHealth);
-    }
-
-    MemberView withAgentReport(AgentReport newReport) {
-        return with(builder -> builder.agentReport = newReport);
-    }
-
     /** Returns the view with the outcome of one object's plan. */
     public MemberView withOutcome(
             ResourceKey key, Optional<String> problem, Optional<ControlFinding> finding) {
-        return with(builder -> {
-            builder.problems = PersistentMap.copyOf(problems).updated(key, problem);
-            builder.findings = PersistentMap.copyOf(findings).updated(key, finding);
-        });
+        return with().problems(PersistentMap.copyOf(problems).updated(key, problem))
+                .findings(PersistentMap.copyOf(findings).updated(key, finding))
+                .build();
     }
 
     public MemberView asPlanned() {
-        return with(builder -> builder.planned = true);
+        return withPlanned(true);
     }
 
     public MemberView withDerivedObjects(Map<ResourceKey, Document> objects) {
-        return with(builder -> builder.derivedObjects = Optional.of(objects));
+        return withDerivedObjects(Optional.of(objects));
     }
 
     MemberView withObservation(Observation observation) {
-        return with(builder -> {
-            if (observation.inventory() instanceof MemberInventory.Valid(MemberInventory valid)) {
-                builder.inventory = Optional.of(valid);
-            }
-            builder.quarantineReason =
-                    observation.inventory() instanceof MemberInventory.Quarantined(String reason)
-                            ? reason
-                            : "";
-            builder.observed = true;
-            builder.namespaces = observation.namespaces();
-            builder.workloads = observation.workloads();
-            builder.managedObjects = observation.managedObjects();
-            builder.localObjects = observation.localObjects();
-            builder.services = observation.services();
-            builder.facts = observation.facts();
-        });
-    }
-
-    private MemberView with(Consumer<Builder> change) {
-        var builder = new Builder();
-        change.accept(builder);
-        return new MemberView(
-                member,
-                builder.health,
-                builder.inventory,
-                builder.quarantineReason,
-                builder.agentReport,
-                builder.observed,
-                builder.namespaces,
-                builder.workloads,
-                builder.managedObjects,
-                builder.localObjects,
-                builder.derivedObjects,
-                builder.services,
-                builder.problems,
-                builder.facts,
-                builder.findings,
-                builder.planned);
-    }
-
-    /** A mutable copy of this view. */
-    private final class Builder {
-        MemberHealth health = health();
-        Optional<MemberInventory> inventory = inventory();
-        String quarantineReason = quarantineReason();
-        AgentReport agentReport = agentReport();
-        boolean observed = observed();
-        Set<Namespace> namespaces = namespaces();
-        Map<ResourceKey, WorkloadReport> workloads = workloads();
-        Map<ResourceKey, Document> managedObjects = managedObjects();
-        Map<ServiceRef, MemberService> services = services();
-        Map<ResourceKey, String> problems = problems();
-        MemberFacts facts = facts();
-        Map<ResourceKey, ControlFinding> findings = findings();
-        Map<ResourceKey, Document> localObjects = localObjects();
-        Optional<Map<ResourceKey, Document>> derivedObjects = derivedObjects();
-        boolean planned = planned();
+        var next =
+                with().observed(true)
+                        .namespaces(observation.namespaces())
+                        .workloads(observation.workloads())
+                        .managedObjects(observation.managedObjects())
+                        .localObjects(observation.localObjects())
+                        .services(observation.services())
+                        .facts(observation.facts());
+        return switch (observation.inventory()) {
+            case MemberInventory.Valid(MemberInventory valid) ->
+                    next.inventory(Optional.of(valid)).quarantineReason("").build();
+            case MemberInventory.Quarantined(String reason) ->
+                    next.quarantineReason(reason).build();
+        };
     }
 }

@@ -11,6 +11,8 @@ import dev.portolan.model.workload.WorkloadInterpreter;
 import dev.portolan.propagation.apply.DesiredObject;
 import dev.portolan.propagation.apply.MemberReplicaCounts;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +36,7 @@ import java.util.Set;
  *     empty
  * @param containers the trouble in the pods of a staged workload; none for any other
  */
+@RecordBuilder
 public record WorkloadReport(
         Optional<Revision> appliedRevision,
         String contentDigest,
@@ -50,7 +53,8 @@ public record WorkloadReport(
         int confirmedReady,
         boolean runsPods,
         String interpreterError,
-        ContainerTrouble containers) {
+        ContainerTrouble containers)
+        implements WorkloadReportBuilder.With {
     /**
      * A refusal to create pods, for example by a quota.
      *
@@ -154,23 +158,15 @@ public record WorkloadReport(
             error = String.valueOf(e.getMessage());
         }
         int wanted = Math.max(0, interpreter.replicas(live).asInt(1));
-        return new WorkloadReport(
-                appliedRevision,
-                contentDigest,
-                generationObserved,
-                wanted,
-                wanted,
-                readyReplicas,
-                readyReplicas,
-                readyReplicas,
-                podRequests,
-                running,
-                unschedulable,
-                refused,
-                readyReplicas,
-                true,
-                error,
-                containers);
+        return with().desired(wanted)
+                .replicas(wanted)
+                .ready(readyReplicas)
+                .updated(readyReplicas)
+                .available(readyReplicas)
+                .confirmedReady(readyReplicas)
+                .runsPods(true)
+                .interpreterError(error)
+                .build();
     }
 
     /**
@@ -179,23 +175,10 @@ public record WorkloadReport(
      */
     WorkloadReport withPodFindings(
             Optional<Refused> refusal, int readyLimit, ContainerTrouble trouble) {
-        return new WorkloadReport(
-                appliedRevision,
-                contentDigest,
-                generationObserved,
-                desired,
-                replicas,
-                ready,
-                updated,
-                available,
-                podRequests,
-                running,
-                unschedulable,
-                refusal,
-                Math.min(ready, readyLimit),
-                runsPods,
-                interpreterError,
-                trouble);
+        return with().refused(refusal)
+                .confirmedReady(Math.min(ready, readyLimit))
+                .containers(trouble)
+                .build();
     }
 
     private record Counts(int desired, int replicas, int ready, int updated, int available) {

@@ -11,7 +11,7 @@ import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.propagation.apply.ContentPins;
 import dev.portolan.propagation.apply.DesiredObject;
-import dev.portolan.propagation.apply.DesiredObjectBuilder;
+import dev.portolan.propagation.apply.DesiredObjectFactory;
 import dev.portolan.propagation.apply.OverrideFailure;
 import dev.portolan.propagation.apply.PlacedWorkload;
 import dev.portolan.propagation.desired.FederationSnapshot;
@@ -100,7 +100,7 @@ final class RunningVersion {
                 .flatMap(placement -> {
                     var built =
                             PersistentMap.copyOf(
-                                    new DesiredObjectBuilder(objects)
+                                    new DesiredObjectFactory(objects)
                                             .buildAll(
                                                     List.of(
                                                             PlacedWorkload.of(

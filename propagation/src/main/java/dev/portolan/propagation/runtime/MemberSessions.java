@@ -4,13 +4,23 @@ import dev.portolan.controller.Listeners;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The leader's running sessions, which {@link HealthReconciler} adds and removes. Thread-safe. */
-final class MemberSessions {
+/**
+ * The leader's running sessions, which {@link HealthReconciler} adds and removes. As a port, it
+ * reaches only members whose identity has been checked. Thread-safe.
+ */
+final class MemberSessions implements MemberPort {
     final Map<ClusterName, MemberSession> byMember = new ConcurrentHashMap<>();
 
     /** Announces each member whose caches have changed. */
@@ -34,5 +44,29 @@ final class MemberSessions {
                                 member,
                                 MemberException.Reason.UNREACHABLE,
                                 "its identity has not been checked on the current connection yet"));
+    }
+
+    @Override
+    public Optional<Document> get(ClusterName member, ResourceKey key) {
+        return verifiedConnection(member).get(key);
+    }
+
+    @Override
+    public List<Document> list(
+            ClusterName member,
+            ResourceType type,
+            Namespace namespace,
+            Map<String, String> labels) {
+        return verifiedConnection(member).list(type, namespace, labels);
+    }
+
+    @Override
+    public Document apply(ClusterName member, Document object, Term term) {
+        return verifiedConnection(member).apply(object, term, MemberConnection.WriteGuard.NONE);
+    }
+
+    @Override
+    public void delete(ClusterName member, ResourceKey key, Term term) {
+        verifiedConnection(member).delete(key, term, MemberConnection.WriteGuard.NONE);
     }
 }

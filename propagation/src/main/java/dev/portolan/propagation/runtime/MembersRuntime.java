@@ -249,7 +249,7 @@ public final class MembersRuntime implements AutoCloseable {
 
     /** Returns the port through which other modules read and write objects in member clusters. */
     public MemberPort port() {
-        return connections;
+        return sessions;
     }
 
     /** Returns the means to reach a member for a user's request. This works on followers too. */

@@ -118,7 +118,7 @@ class CustomKindRuleTest {
         DesiredState desired =
                 TestDesiredStates.of(
                         TestDesiredStates.build(
-                                        new DesiredObjectBuilder(objects),
+                                        new DesiredObjectFactory(objects),
                                         placements,
                                         DEFINITION.content())
                                 .values(),

@@ -198,8 +198,8 @@ class DesiredStateTest {
                 TestDesiredStates.build(builder(), List.of(placements)).values());
     }
 
-    private DesiredObjectBuilder builder() {
-        return new DesiredObjectBuilder(
+    private DesiredObjectFactory builder() {
+        return new DesiredObjectFactory(
                 key -> Optional.ofNullable(templates.get(key)), _ -> protection, _ -> drillMembers);
     }
 

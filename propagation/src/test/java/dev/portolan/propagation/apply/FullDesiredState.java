@@ -27,7 +27,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The oracle of {@link DesiredObjectBuilder} and its indexes: it merges all Placements in one pass.
+ * The oracle of {@link DesiredObjectFactory} and its indexes: it merges all Placements in one pass.
  */
 public record FullDesiredState(
         Map<ResourceKey, DesiredObject> byKey,

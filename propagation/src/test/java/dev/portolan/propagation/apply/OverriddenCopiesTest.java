@@ -186,7 +186,7 @@ class OverriddenCopiesTest extends ApplyPlannerFixture {
 
         desiredObjects.clear();
         desiredObjects.putAll(
-                TestDesiredStates.build(new DesiredObjectBuilder(this::find), placements));
+                TestDesiredStates.build(new DesiredObjectFactory(this::find), placements));
         return plan();
     }
 

@@ -31,7 +31,7 @@ final class TestDesiredStates {
     }
 
     static Map<ResourceKey, DesiredObject> build(
-            DesiredObjectBuilder builder, List<Placement> placements, Document... definitions) {
+            DesiredObjectFactory builder, List<Placement> placements, Document... definitions) {
         return builder.buildAll(
                 placements.stream()
                         .map(placement -> PlacedWorkload.of(placement, List.of(definitions)))

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 
 /**
  * A member cluster in memory, with two nodes. Each observation checks that the incremental {@link
- * MemberViewBuilder} agrees with a new one.
+ * MemberViewUpdater} agrees with a new one.
  */
 public final class ModelMember {
     private static final List<ResourceType> WATCHED =
@@ -46,7 +46,7 @@ public final class ModelMember {
 
     private final ClusterName name;
     private final Map<ResourceKey, Document> objects = new TreeMap<>();
-    private final MemberViewBuilder builder;
+    private final MemberViewUpdater builder;
     private int versions;
     private boolean ready = true;
 
@@ -62,8 +62,8 @@ public final class ModelMember {
         }
     }
 
-    private MemberViewBuilder newBuilder() {
-        return new MemberViewBuilder(name, FEDERATION, _ -> Integer.MAX_VALUE);
+    private MemberViewUpdater newBuilder() {
+        return new MemberViewUpdater(name, FEDERATION, _ -> Integer.MAX_VALUE);
     }
 
     public List<ResourceKey> keys() {
@@ -168,7 +168,7 @@ public final class ModelMember {
                 Maps.toMap(
                         WATCHED, type -> Maps.filterKeys(objects, key -> key.type().equals(type)));
         var input =
-                new MemberViewBuilder.Input(
+                new MemberViewUpdater.Input(
                         new MemberSnapshot(byType, true),
                         federation.intents(),
                         federation.services().exports(),

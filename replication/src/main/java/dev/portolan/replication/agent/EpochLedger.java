@@ -1,7 +1,7 @@
 package dev.portolan.replication.agent;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
@@ -10,6 +10,8 @@ import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.Role;
 import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.ReplicationException;
+
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 import java.util.Comparator;
 import java.util.List;
@@ -35,6 +37,7 @@ import java.util.stream.Stream;
  * @param terms the lease terms of a primary, with which it renews after a restart even if its API
  *     server is down
  */
+@RecordBuilder
 public record EpochLedger(
         String group,
         Namespace namespace,
@@ -44,11 +47,12 @@ public record EpochLedger(
         Epoch writer,
         Map<String, String> volumes,
         Optional<VolumeGroup.StepDown> stepDown,
-        Optional<LeaseTerms> terms) {
+        Optional<LeaseTerms> terms)
+        implements EpochLedgerBuilder.With {
     public EpochLedger {
-        claims = Json.listOrEmpty(claims);
+        claims = List.copyOf(claims);
         writer = writer == null ? Epoch.NONE : writer;
-        volumes = Json.mapOrEmpty(volumes);
+        volumes = ImmutableCopy.of(volumes);
     }
 
     static EpochLedger initial(String group, Namespace namespace) {
@@ -117,16 +121,11 @@ public record EpochLedger(
                         .filter(offered ->
                                 nextRole == Role.Primary && offered.epoch().equals(spec.epoch()))
                         .max(Comparator.comparingLong(LeaseTerms::version));
-        return new EpochLedger(
-                group,
-                namespace,
-                spec.claims(),
-                spec.epoch(),
-                Optional.of(nextRole),
-                writer,
-                volumes,
-                stepDown,
-                nextTerms);
+        return with().claims(spec.claims())
+                .epochSeen(spec.epoch())
+                .role(Optional.of(nextRole))
+                .terms(nextTerms)
+                .build();
     }
 
     /**
@@ -136,46 +135,21 @@ public record EpochLedger(
     EpochLedger supersededBy(Epoch epoch) {
         return epoch.compareTo(epochSeen) <= 0
                 ? this
-                : new EpochLedger(
-                        group,
-                        namespace,
-                        claims,
-                        epoch,
-                        Optional.empty(),
-                        writer,
-                        volumes,
-                        stepDown,
-                        Optional.empty());
+                : with().epochSeen(epoch).role(Optional.empty()).terms(Optional.empty()).build();
     }
 
     /** Marks the local volumes as the authoritative content of the current epoch. */
     EpochLedger markAsWriter() {
-        return new EpochLedger(
-                group, namespace, claims, epochSeen, role, epochSeen, volumes, stepDown, terms);
+        return withWriter(epochSeen);
     }
 
     /** Marks the content of the local volumes as obsolete. */
     EpochLedger clearWriter() {
-        return new EpochLedger(
-                group, namespace, claims, epochSeen, role, Epoch.NONE, Map.of(), stepDown, terms);
+        return with().writer(Epoch.NONE).volumes(Map.of()).build();
     }
 
     EpochLedger withStepDown(Generation finalGeneration) {
-        return new EpochLedger(
-                group,
-                namespace,
-                claims,
-                epochSeen,
-                role,
-                writer,
-                volumes,
-                Optional.of(new VolumeGroup.StepDown(epochSeen, finalGeneration)),
-                terms);
-    }
-
-    EpochLedger withVolumes(Map<String, String> identities) {
-        return new EpochLedger(
-                group, namespace, claims, epochSeen, role, writer, identities, stepDown, terms);
+        return withStepDown(Optional.of(new VolumeGroup.StepDown(epochSeen, finalGeneration)));
     }
 
     /**

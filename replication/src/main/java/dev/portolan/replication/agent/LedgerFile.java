@@ -31,7 +31,7 @@ final class LedgerFile {
         try {
             EpochLedger ledger =
                     Json.read(Document.parse(Files.readAllBytes(file)).node(), EpochLedger.class);
-            if (ledger.group() == null
+            if (ledger.group().isEmpty()
                     || ledger.epochSeen() == null
                     || !GroupName.parse(ledger.group()).namespace().equals(ledger.namespace())) {
                 throw new IllegalArgumentException("it lacks the group or the epoch");

@@ -72,7 +72,7 @@ final class RetainedStores {
     record Marker(
             String name, String home, Epoch epoch, boolean hostMoved, RetainedCopy.Status copy) {
         Marker {
-            if (name == null || home == null || epoch == null || copy == null) {
+            if (name.isEmpty() || home.isEmpty() || epoch == null || copy == null) {
                 throw new IllegalArgumentException(
                         "it lacks the name, the directory, the epoch or the copy");
             }

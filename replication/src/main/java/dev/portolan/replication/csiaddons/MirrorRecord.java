@@ -1,7 +1,7 @@
 package dev.portolan.replication.csiaddons;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ImmutableCopy;
 
 import java.util.List;
 import java.util.Map;
@@ -19,8 +19,8 @@ import java.util.Map;
 public record MirrorRecord(
         ClusterName primary, List<Volume> volumes, List<String> cidrs, boolean demoted) {
     public MirrorRecord {
-        volumes = Json.listOrEmpty(volumes);
-        cidrs = Json.listOrEmpty(cidrs);
+        volumes = List.copyOf(volumes);
+        cidrs = List.copyOf(cidrs);
     }
 
     /**
@@ -39,8 +39,7 @@ public record MirrorRecord(
             String fsType,
             Map<String, String> attributes) {
         public Volume {
-            fsType = fsType == null ? "" : fsType;
-            attributes = Json.mapOrEmpty(attributes);
+            attributes = ImmutableCopy.of(attributes);
         }
     }
 

@@ -67,7 +67,7 @@ public record VolumeLease(GroupName group, Epoch epoch, ClusterName holder, List
 
     private record EncodedEntries(List<Entry> entries) {
         EncodedEntries {
-            entries = Json.listOrEmpty(entries);
+            entries = List.copyOf(entries);
         }
     }
 

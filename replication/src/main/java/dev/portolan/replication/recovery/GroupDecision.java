@@ -5,6 +5,8 @@ import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.replication.planner.ReplicationPlanner;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +25,7 @@ import java.util.Optional;
  * @param replicas the members selected to hold replicas
  * @param shortfall the reason why there are too few replicas, or an empty string
  */
+@RecordBuilder
 public record GroupDecision(
         WaitTimers timers,
         List<ReplicationEffect> effects,
@@ -32,7 +35,8 @@ public record GroupDecision(
         boolean writable,
         boolean fenced,
         List<ClusterName> replicas,
-        String shortfall) {
+        String shortfall)
+        implements GroupDecisionBuilder.With {
 
     public GroupDecision {
         effects = List.copyOf(effects);
@@ -50,18 +54,19 @@ public record GroupDecision(
      * @param closedSince for lease terms under which no renewal can start any more, when that was
      *     first observed
      */
+    @RecordBuilder
     public record WaitTimers(
             long epoch,
             Optional<Duration> grantedSince,
             Optional<Duration> stepDownSince,
             Optional<Duration> primaryLostSince,
-            Map<LeaseTerms, Duration> closedSince) {
+            Map<LeaseTerms, Duration> closedSince)
+            implements GroupDecisionWaitTimersBuilder.With {
         public static final WaitTimers NONE =
                 new WaitTimers(0, Optional.empty(), Optional.empty(), Optional.empty(), Map.of());
 
-        WaitTimers withClosedSince(Map<LeaseTerms, Duration> next) {
-            return new WaitTimers(
-                    epoch, grantedSince, stepDownSince, primaryLostSince, Map.copyOf(next));
+        public WaitTimers {
+            closedSince = Map.copyOf(closedSince);
         }
 
         WaitTimers forEpoch(long newEpoch) {
@@ -76,57 +81,28 @@ public record GroupDecision(
         }
 
         WaitTimers markGranted(Duration uptime) {
-            return grantedSince.isPresent()
-                    ? this
-                    : new WaitTimers(
-                            epoch,
-                            Optional.of(uptime),
-                            stepDownSince,
-                            primaryLostSince,
-                            closedSince);
+            return grantedSince.isPresent() ? this : withGrantedSince(Optional.of(uptime));
         }
 
         WaitTimers markSteppingDown(Duration uptime) {
-            return stepDownSince.isPresent()
-                    ? this
-                    : new WaitTimers(
-                            epoch,
-                            grantedSince,
-                            Optional.of(uptime),
-                            primaryLostSince,
-                            closedSince);
+            return stepDownSince.isPresent() ? this : withStepDownSince(Optional.of(uptime));
         }
 
         WaitTimers markPrimaryLost(boolean lost, Duration uptime) {
             if (lost == primaryLostSince.isPresent()) {
                 return this;
             }
-            return new WaitTimers(
-                    epoch,
-                    grantedSince,
-                    stepDownSince,
-                    lost ? Optional.of(uptime) : Optional.empty(),
-                    closedSince);
+            return withPrimaryLostSince(lost ? Optional.of(uptime) : Optional.empty());
         }
     }
 
     GroupDecision withReplicas(ReplicationPlanner.Selection selection) {
-        return new GroupDecision(
-                timers,
-                effects,
-                phase,
-                reason,
-                grant,
-                writable,
-                fenced,
-                selection.replicas(),
-                selection.shortfall());
+        return with().replicas(selection.replicas()).shortfall(selection.shortfall()).build();
     }
 
     GroupDecision prependEffects(List<ReplicationEffect> first) {
         List<ReplicationEffect> all = new ArrayList<>(first);
         all.addAll(effects);
-        return new GroupDecision(
-                timers, all, phase, reason, grant, writable, fenced, replicas, shortfall);
+        return withEffects(all);
     }
 }

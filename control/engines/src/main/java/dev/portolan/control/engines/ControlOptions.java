@@ -7,12 +7,13 @@ import dev.portolan.control.store.state.RetentionLimits;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * The settings of one control node.
@@ -40,6 +41,7 @@ import java.util.function.Consumer;
  *     peers}
  * @param federationId the fingerprint of the federation's CA; an etcd prefix of another is refused
  */
+@RecordBuilder
 public record ControlOptions(
         String cluster,
         NodeName nodeId,
@@ -57,7 +59,8 @@ public record ControlOptions(
         List<NodeAddress> routes,
         Optional<Path> keyFile,
         Optional<EtcdOptions> etcd,
-        Optional<String> federationId) {
+        Optional<String> federationId)
+        implements ControlOptionsBuilder.With {
     private static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     public ControlOptions {
@@ -92,47 +95,25 @@ public record ControlOptions(
                 Optional.empty());
     }
 
-    public ControlOptions withLimits(RetentionLimits newLimits) {
-        return with(builder -> builder.limits = newLimits);
-    }
-
     public ControlOptions withElectionTimeout(Duration timeout, Duration heartbeatInterval) {
-        return with(builder -> {
-            builder.electionTimeout = timeout;
-            builder.heartbeat = heartbeatInterval;
-        });
+        return with().electionTimeout(timeout).heartbeat(heartbeatInterval).build();
     }
 
     public ControlOptions withCredentials(CredentialSource source) {
-        return with(builder -> builder.credentials = Optional.of(source));
-    }
-
-    public ControlOptions withJoin(boolean shouldJoin) {
-        return with(builder -> builder.join = shouldJoin);
-    }
-
-    public ControlOptions withEngine(LogEngine newEngine) {
-        return with(builder -> builder.engine = newEngine);
+        return withCredentials(Optional.of(source));
     }
 
     /** Selects {@link LogEngine#ETCD} with the given etcd. */
     public ControlOptions withEtcd(EtcdOptions location) {
-        return with(builder -> {
-            builder.engine = LogEngine.ETCD;
-            builder.etcd = Optional.of(location);
-        });
+        return with().engine(LogEngine.ETCD).etcd(Optional.of(location)).build();
     }
 
     public ControlOptions withFederationId(String id) {
-        return with(builder -> builder.federationId = Optional.of(id));
-    }
-
-    public ControlOptions withRoutes(List<NodeAddress> newRoutes) {
-        return with(builder -> builder.routes = newRoutes);
+        return withFederationId(Optional.of(id));
     }
 
     public ControlOptions withKeyFile(Path file) {
-        return with(builder -> builder.keyFile = Optional.of(file));
+        return withKeyFile(Optional.of(file));
     }
 
     /** Returns this node's entry in {@link #peers}. */
@@ -149,55 +130,5 @@ public record ControlOptions(
                 self(),
                 electionTimeout,
                 clock);
-    }
-
-    /** The fields that a copy can change. */
-    private static final class Builder {
-        private Duration electionTimeout;
-        private Duration heartbeat;
-        private RetentionLimits limits;
-        private Optional<CredentialSource> credentials;
-        private boolean join;
-        private LogEngine engine;
-        private List<NodeAddress> routes;
-        private Optional<Path> keyFile;
-        private Optional<EtcdOptions> etcd;
-        private Optional<String> federationId;
-
-        private Builder(ControlOptions options) {
-            this.electionTimeout = options.electionTimeout;
-            this.heartbeat = options.heartbeat;
-            this.limits = options.limits;
-            this.credentials = options.credentials;
-            this.join = options.join;
-            this.engine = options.engine;
-            this.routes = options.routes;
-            this.keyFile = options.keyFile;
-            this.etcd = options.etcd;
-            this.federationId = options.federationId;
-        }
-    }
-
-    private ControlOptions with(Consumer<Builder> change) {
-        Builder builder = new Builder(this);
-        change.accept(builder);
-        return new ControlOptions(
-                cluster,
-                nodeId,
-                peers,
-                dataDir,
-                builder.electionTimeout,
-                builder.heartbeat,
-                writeTimeout,
-                readTimeout,
-                builder.limits,
-                clock,
-                builder.credentials,
-                builder.join,
-                builder.engine,
-                builder.routes,
-                builder.keyFile,
-                builder.etcd,
-                builder.federationId);
     }
 }

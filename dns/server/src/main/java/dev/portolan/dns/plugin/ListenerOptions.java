@@ -2,6 +2,8 @@ package dev.portolan.dns.plugin;
 
 import dev.portolan.dns.tls.ReloadingTlsConfig;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.time.Duration;
 import java.util.Optional;
 
@@ -19,6 +21,7 @@ import java.util.Optional;
  * @param https the limits for {@code https://}
  * @param grpc the limits for {@code grpc://}
  */
+@RecordBuilder
 public record ListenerOptions(
         int udpSockets,
         Duration readTimeout,
@@ -27,7 +30,8 @@ public record ListenerOptions(
         int maxTcpQueries,
         Optional<ReloadingTlsConfig> tls,
         HttpLimits https,
-        HttpLimits grpc) {
+        HttpLimits grpc)
+        implements ListenerOptionsBuilder.With {
     /** The CoreDNS defaults. */
     public static final ListenerOptions DEFAULT =
             new ListenerOptions(
@@ -40,64 +44,7 @@ public record ListenerOptions(
                     new HttpLimits(200, 250),
                     new HttpLimits(200, 256));
 
-    public ListenerOptions withUdpSockets(int count) {
-        return new ListenerOptions(
-                count, readTimeout, writeTimeout, idleTimeout, maxTcpQueries, tls, https, grpc);
-    }
-
-    public ListenerOptions withReadTimeout(Duration timeout) {
-        return new ListenerOptions(
-                udpSockets, timeout, writeTimeout, idleTimeout, maxTcpQueries, tls, https, grpc);
-    }
-
-    public ListenerOptions withWriteTimeout(Duration timeout) {
-        return new ListenerOptions(
-                udpSockets, readTimeout, timeout, idleTimeout, maxTcpQueries, tls, https, grpc);
-    }
-
-    public ListenerOptions withIdleTimeout(Duration timeout) {
-        return new ListenerOptions(
-                udpSockets, readTimeout, writeTimeout, timeout, maxTcpQueries, tls, https, grpc);
-    }
-
-    public ListenerOptions withMaxTcpQueries(int count) {
-        return new ListenerOptions(
-                udpSockets, readTimeout, writeTimeout, idleTimeout, count, tls, https, grpc);
-    }
-
     public ListenerOptions withTls(ReloadingTlsConfig serverTls) {
-        return new ListenerOptions(
-                udpSockets,
-                readTimeout,
-                writeTimeout,
-                idleTimeout,
-                maxTcpQueries,
-                Optional.of(serverTls),
-                https,
-                grpc);
-    }
-
-    public ListenerOptions withHttps(HttpLimits limits) {
-        return new ListenerOptions(
-                udpSockets,
-                readTimeout,
-                writeTimeout,
-                idleTimeout,
-                maxTcpQueries,
-                tls,
-                limits,
-                grpc);
-    }
-
-    public ListenerOptions withGrpc(HttpLimits limits) {
-        return new ListenerOptions(
-                udpSockets,
-                readTimeout,
-                writeTimeout,
-                idleTimeout,
-                maxTcpQueries,
-                tls,
-                https,
-                limits);
+        return withTls(Optional.of(serverTls));
     }
 }

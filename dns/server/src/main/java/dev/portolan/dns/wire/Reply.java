@@ -1,5 +1,7 @@
 package dev.portolan.dns.wire;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +20,7 @@ import java.util.function.UnaryOperator;
  * @param error an error message for logs, or an empty string
  * @param signer signs the encoded message
  */
+@RecordBuilder
 public record Reply(
         int code,
         int flags,
@@ -28,7 +31,8 @@ public record Reply(
         List<EdnsOption> options,
         String source,
         String error,
-        Optional<MessageSigner> signer) {
+        Optional<MessageSigner> signer)
+        implements ReplyBuilder.With {
     /** Creates a reply without a TSIG signature. */
     public Reply(
             int code,
@@ -144,17 +148,7 @@ public record Reply(
             List<ResourceRecord> newAnswers,
             List<ResourceRecord> newAuthority,
             List<ResourceRecord> newAdditional) {
-        return new Reply(
-                code,
-                flags,
-                audience,
-                newAnswers,
-                newAuthority,
-                newAdditional,
-                options,
-                source,
-                error,
-                signer);
+        return with().answers(newAnswers).authority(newAuthority).additional(newAdditional).build();
     }
 
     /** Returns a copy with a function applied to every record. */
@@ -192,94 +186,25 @@ public record Reply(
         return mapped;
     }
 
-    /** Returns a copy with the EDNS options replaced. */
-    public Reply withOptions(List<EdnsOption> newOptions) {
-        return new Reply(
-                code,
-                flags,
-                audience,
-                answers,
-                authority,
-                additional,
-                newOptions,
-                source,
-                error,
-                signer);
-    }
-
-    public Reply withCode(int newCode) {
-        return new Reply(
-                newCode,
-                flags,
-                audience,
-                answers,
-                authority,
-                additional,
-                options,
-                source,
-                error,
-                signer);
-    }
-
     /** Returns a copy with one flag set or cleared, regardless of the query. */
     public Reply withFlag(int flag, boolean set) {
-        return new Reply(
-                code,
-                HeaderFlags.withOverride(flags, flag, set),
-                audience,
-                answers,
-                authority,
-                additional,
-                options,
-                source,
-                error,
-                signer);
+        return withFlags(HeaderFlags.withOverride(flags, flag, set));
     }
 
     /** Returns a copy with an EDNS option added. */
     public Reply with(EdnsOption option) {
         List<EdnsOption> extended = new ArrayList<>(options);
         extended.add(option);
-        return new Reply(
-                code,
-                flags,
-                audience,
-                answers,
-                authority,
-                additional,
-                extended,
-                source,
-                error,
-                signer);
+        return with().options(extended).build();
     }
 
     private Reply with(Audience newAudience) {
-        return new Reply(
-                code,
-                flags,
-                newAudience,
-                answers,
-                authority,
-                additional,
-                options,
-                source,
-                error,
-                signer);
+        return withAudience(newAudience);
     }
 
     /** Returns a copy that is signed after encoding. */
     public Reply with(MessageSigner newSigner) {
-        return new Reply(
-                code,
-                flags,
-                audience,
-                answers,
-                authority,
-                additional,
-                options,
-                source,
-                error,
-                Optional.of(newSigner));
+        return withSigner(Optional.of(newSigner));
     }
 
     /** Returns a client-specific copy that may be reused for the clients in {@code scope}. */

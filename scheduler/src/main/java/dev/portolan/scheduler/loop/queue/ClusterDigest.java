@@ -10,6 +10,8 @@ import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.quantity.ResourceVector;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,7 @@ import java.util.TreeMap;
  * @param latencyMillis round-trip times to other members; a value is updated only if it changes by
  *     more than both 20% and 2 ms
  */
+@RecordBuilder
 record ClusterDigest(
         boolean ready,
         Optional<Instant> lostSince,
@@ -40,7 +43,8 @@ record ClusterDigest(
         List<NodePool> nodePools,
         List<NodeGroup> nodeGroups,
         Map<String, Long> freeTenths,
-        Map<ClusterName, Double> latencyMillis) {
+        Map<ClusterName, Double> latencyMillis)
+        implements ClusterDigestBuilder.With {
     private static final double RELATIVE_LATENCY_TOLERANCE = 0.2;
     private static final double LATENCY_TOLERANCE_MILLIS = 2;
     private static final int CAPACITY_BUCKETS = 10;
@@ -85,21 +89,7 @@ record ClusterDigest(
      * need no free capacity, so a burst of other work must not move them.
      */
     boolean isSameOrFullerThan(ClusterDigest previous) {
-        var withEarlierCapacity =
-                new ClusterDigest(
-                        ready,
-                        lostSince,
-                        labels,
-                        taints,
-                        suspended,
-                        topology,
-                        storageClasses,
-                        apis,
-                        offeredStorage,
-                        nodePools,
-                        nodeGroups,
-                        previous.freeTenths,
-                        latencyMillis);
+        var withEarlierCapacity = withFreeTenths(previous.freeTenths);
         return withEarlierCapacity.equals(previous)
                 && freeTenths.keySet().equals(previous.freeTenths.keySet())
                 && freeTenths.entrySet().stream()

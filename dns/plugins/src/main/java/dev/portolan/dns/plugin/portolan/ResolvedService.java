@@ -8,6 +8,8 @@ import dev.portolan.discovery.service.ServiceExporter;
 import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.model.service.ServicePort;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -25,13 +27,15 @@ import java.util.stream.Collectors;
  * @param ports the ports for SRV records
  * @param exporters the exporting member clusters, needed to resolve endpoint and cluster names
  */
+@RecordBuilder
 record ResolvedService(
         ServiceName name,
         ImportType type,
         boolean exists,
         List<Target> targets,
         List<ServicePort> ports,
-        List<ServiceExporter> exporters) {
+        List<ServiceExporter> exporters)
+        implements ResolvedServiceBuilder.With {
     private static final int BYTES_PER_ITEM = 192;
 
     ResolvedService {
@@ -115,15 +119,12 @@ record ResolvedService(
 
     /** Returns a much smaller copy for caching, which still resolves the service and port names. */
     ResolvedService withoutExporters() {
-        return new ResolvedService(name, type, exists, targets, ports, List.of());
+        return withExporters(List.of());
     }
 
     /** Returns a copy with only the most preferred targets. */
     ResolvedService limit(int maxTargets) {
-        return targets.size() <= maxTargets
-                ? this
-                : new ResolvedService(
-                        name, type, exists, targets.subList(0, maxTargets), ports, exporters);
+        return targets.size() <= maxTargets ? this : withTargets(targets.subList(0, maxTargets));
     }
 
     /** Returns a copy with only the most preferred IPv4 and the most preferred IPv6 targets. */
@@ -140,7 +141,7 @@ record ResolvedService(
                 best.add(target);
             }
         }
-        return new ResolvedService(name, type, exists, best, ports, exporters);
+        return withTargets(best);
     }
 
     /**
@@ -158,12 +159,12 @@ record ResolvedService(
                                 exporters.stream()
                                         .allMatch(exporter -> exporter.ports().contains(port)))
                         .toList();
-        return new ResolvedService(name, type, true, targets, shared, exporters).limitPerFamily(1);
+        return with().exists(true).ports(shared).build().limitPerFamily(1);
     }
 
     /** Returns a copy that yields NODATA instead of NXDOMAIN if it has no records. */
     ResolvedService markExisting() {
-        return new ResolvedService(name, type, true, targets, ports, exporters);
+        return withExists(true);
     }
 
     /**
@@ -198,8 +199,10 @@ record ResolvedService(
                                 port.name().equalsIgnoreCase(portName)
                                         && port.protocol().equalsIgnoreCase(protocol))
                         .toList();
-        return new ResolvedService(
-                name, type, exists && !matching.isEmpty(), targets, matching, List.of());
+        return with().exists(exists && !matching.isEmpty())
+                .ports(matching)
+                .exporters(List.of())
+                .build();
     }
 
     /**
@@ -217,7 +220,7 @@ record ResolvedService(
                         matching);
             }
         }
-        return new ResolvedService(name, type, !matching.isEmpty(), matching, ports, List.of());
+        return with().exists(!matching.isEmpty()).targets(matching).exporters(List.of()).build();
     }
 
     /** Returns {@link #withEndpoint} for every endpoint, in linear time. */
@@ -234,9 +237,10 @@ record ResolvedService(
                                 Collectors.collectingAndThen(
                                         Collectors.toList(),
                                         matching ->
-                                                new ResolvedService(
-                                                        name, type, true, matching, ports,
-                                                        List.of()))));
+                                                with().exists(true)
+                                                        .targets(matching)
+                                                        .exporters(List.of())
+                                                        .build())));
     }
 
     /**

@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  * Derives the observed part of a {@link MemberView} from successive versions of a member cluster's
  * objects. It derives again only what the changed objects affect. No I/O; not thread-safe.
  */
-final class MemberViewBuilder {
+final class MemberViewUpdater {
     /**
      * @param exports the federation-wide service exports
      * @param version the Kubernetes version from {@code /version}
@@ -83,7 +83,7 @@ final class MemberViewBuilder {
      * @param readyLimit gives the maximum number of a workload's pods that a move may count as
      *     ready. If its answers change, a new builder is needed.
      */
-    MemberViewBuilder(
+    MemberViewUpdater(
             ClusterName member,
             FederationUid federation,
             ToIntFunction<List<Document>> readyLimit) {
@@ -241,7 +241,7 @@ final class MemberViewBuilder {
                 && (managedObjects.containsKey(rootOwner)
                         || input.snapshot()
                                 .find(rootOwner)
-                                .map(MemberViewBuilder::isTerminatingCopy)
+                                .map(MemberViewUpdater::isTerminatingCopy)
                                 .orElse(true));
     }
 

@@ -33,12 +33,12 @@ import java.util.function.Function;
  * @param drillMembers returns the members that run a drill of a Placement, or in a Namespace. They
  *     get the workload's configuration, and the Namespace, whose labels set the pod security level.
  */
-public record DesiredObjectBuilder(
+public record DesiredObjectFactory(
         Function<ResourceKey, Optional<StoredObject>> objects,
         Function<ResourceKey, Optional<VolumeProtection>> protections,
         Function<ResourceKey, Set<ClusterName>> drillMembers) {
     /** Creates a builder for a federation without protected applications. */
-    public DesiredObjectBuilder(Function<ResourceKey, Optional<StoredObject>> objects) {
+    public DesiredObjectFactory(Function<ResourceKey, Optional<StoredObject>> objects) {
         this(objects, _ -> Optional.empty(), _ -> Set.of());
     }
 
