@@ -189,7 +189,11 @@ static int watchdog(const char *directory, bool here) {
     int null = open("/dev/null", O_RDWR);
     for (int stream = 0; stream <= 2; stream++) dup2(null, stream);
     mlockall(MCL_CURRENT);
-    if (flock(lock, LOCK_EX) != 0) return 1;
+    // The wait must not block, because a successor may take the lock first and keep it.
+    while (flock(lock, LOCK_EX | LOCK_NB) != 0) {
+        if (errno != EWOULDBLOCK || is_replaced(pid_file)) return 1;
+        usleep(TICK_MICROS / 10);
+    }
     while (!is_replaced(pid_file)) {
         for_each("*.lease", expire_if_due);
         for_each("*.expired", kill_pods);

@@ -137,8 +137,7 @@ final class FakeNode implements NodeApi, AutoCloseable {
 
     /** Starts a watchdog as a new container of the agent does, and returns the one before it. */
     ProcessHandle replaceWatchdog() throws IOException, InterruptedException {
-        long pid = Long.parseLong(Files.readString(directory.resolve("run/watchdog.pid")));
-        ProcessHandle former = ProcessHandle.of(pid).orElseThrow();
+        ProcessHandle former = watchdog();
         assertThat(
                         new ProcessBuilder(
                                         program.toString(),
@@ -149,6 +148,11 @@ final class FakeNode implements NodeApi, AutoCloseable {
                                 .waitFor())
                 .isZero();
         return former;
+    }
+
+    ProcessHandle watchdog() throws IOException {
+        long pid = Long.parseLong(Files.readString(directory.resolve("run/watchdog.pid")));
+        return ProcessHandle.of(pid).orElseThrow();
     }
 
     void killWatchdog() throws IOException {

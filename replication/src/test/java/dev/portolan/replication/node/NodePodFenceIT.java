@@ -158,6 +158,31 @@ class NodePodFenceIT {
     }
 
     @Test
+    void aWatchdogThatIsReplacedWhileItWaitsForItsPredecessorEnds() throws Exception {
+        Process database = node.startApplication("db-0");
+        fence.extend(DATA, SHORT_LEASE);
+        assertThat(database.waitFor()).isEqualTo(KILLED);
+        ProcessHandle stuck = node.watchdog();
+        try {
+            assertThat(
+                            new ProcessBuilder(
+                                            ExternalPrograms.require("bash").toString(),
+                                            "-c",
+                                            "kill -STOP " + stuck.pid())
+                                    .start()
+                                    .waitFor())
+                    .isZero();
+            node.replaceWatchdog();
+
+            ProcessHandle waiting = node.replaceWatchdog();
+
+            await().until(() -> !Files.exists(Path.of("/proc/" + waiting.pid() + "/cwd")));
+        } finally {
+            stuck.destroyForcibly();
+        }
+    }
+
+    @Test
     void aRestartedAgentThawsWhatItsPredecessorFroze() throws Exception {
         node.startApplication("db-0");
         Path freeze = node.cgroup("db-0").resolve("cgroup.freeze");
