@@ -79,6 +79,14 @@ record LeaseVotes(
         return new LeaseVotes(control, witnesses, requests, next);
     }
 
+    /** Returns true if the witnesses alone form a majority whose votes are younger than an age. */
+    boolean haveWitnessMajority(LeaseTerms terms, Moment now, Duration maxAge) {
+        return new LeaseVotes(Optional.empty(), witnesses, requests, replicated)
+                .majoritySince(terms)
+                .filter(since -> since.age(now.nanos(), now.wall()).compareTo(maxAge) < 0)
+                .isPresent();
+    }
+
     /** Returns the latest time since which a majority of the voters has granted a request. */
     Optional<Moment> majoritySince(LeaseTerms terms) {
         List<Moment> votes = new ArrayList<>();

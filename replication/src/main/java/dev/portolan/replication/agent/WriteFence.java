@@ -31,6 +31,9 @@ public record WriteFence(
     /** The number of times that each voter is asked during one lease. */
     private static final int REQUESTS_PER_LEASE = 6;
 
+    /** A witness's vote is late after a quarter of the lease, which is one and a half requests. */
+    private static final int WITNESS_DELAY_DIVISOR = 4;
+
     /** A renewed lease, with its start on both local clocks. */
     public record Lease(Epoch epoch, long startNanos, Instant startTime, Duration duration) {
         private Duration age(long nanos, Instant wall) {
@@ -64,7 +67,8 @@ public record WriteFence(
     }
 
     /**
-     * Starts a request for the control cluster's vote, unless the latest one is recent.
+     * Starts a request for the control cluster's vote, unless the latest one is recent, or the
+     * witnesses renew the lease without it. A request costs two writes in the member.
      *
      * @param token a positive number that no agent has used for this group
      */
@@ -74,6 +78,11 @@ public record WriteFence(
                                 votes.requests().isEmpty()
                                         || now.nanos() - votes.requests().getLast().asked().nanos()
                                                 >= requestInterval(terms).toNanos())
+                        .filter(terms ->
+                                !votes.haveWitnessMajority(
+                                        terms,
+                                        now,
+                                        terms.duration().dividedBy(WITNESS_DELAY_DIVISOR)))
                         .isPresent();
         return due
                 ? new WriteFence(

@@ -136,6 +136,24 @@ class EpochLedgerTest {
     }
 
     @Test
+    void theControlClusterIsAskedOnlyWhileAWitnessIsLate() {
+        WriteFence fence = granted(granted(primaryWith("b", "c"), "b", 1, 0), "c", 1, 0);
+        long late = fence.terms().orElseThrow().duration().toNanos() / 4;
+        assertThat(fence.withControlRequestIfDue(7, at(late - 1)).leaseStatus("").request())
+                .isZero();
+
+        WriteFence withoutC = granted(fence, "b", 1, late).withControlRequestIfDue(7, at(late));
+        assertThat(withoutC.leaseStatus("").request()).isEqualTo(7);
+        assertThat(
+                        granted(withoutC, "b", 1, 2 * late)
+                                .withControlVote(primarySpec(1, 7))
+                                .lease()
+                                .orElseThrow()
+                                .startNanos())
+                .isEqualTo(late);
+    }
+
+    @Test
     void leaseStartsWithTheOldestVoteOfTheMajority() {
         WriteFence fence =
                 granted(
