@@ -1,5 +1,7 @@
 package dev.portolan.replication;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.time.Duration;
 
 /**
@@ -9,7 +11,7 @@ import java.time.Duration;
  *
  * @param maxClockDrift the maximum divergence of two clocks during one lease; added to the lease
  *     duration before a new primary may write
- * @param reconcileInterval the time between reconciliations of each application
+ * @param reconcileInterval the time between reconciliations of an application that is not at rest
  * @param statusInterval the minimum time between status updates that change only counters,
  *     timestamps or messages
  * @param memberTimeout the timeout of reads from member clusters
@@ -18,6 +20,7 @@ import java.time.Duration;
  * @param failbackDelay the time that the preferred member must be ready before a failback starts
  * @param replaceAfter the time that a replica's cluster may be not ready before it is replaced
  */
+@RecordBuilder
 public record ReplicationOptions(
         Duration maxClockDrift,
         Duration reconcileInterval,
@@ -25,7 +28,8 @@ public record ReplicationOptions(
         Duration memberTimeout,
         Duration stepDownTimeout,
         Duration failbackDelay,
-        Duration replaceAfter) {
+        Duration replaceAfter)
+        implements ReplicationOptionsBuilder.With {
     public static final ReplicationOptions DEFAULTS =
             new ReplicationOptions(
                     Duration.ofSeconds(1),
@@ -60,16 +64,5 @@ public record ReplicationOptions(
                             + " and "
                             + memberTimeout);
         }
-    }
-
-    public ReplicationOptions withMaxClockDrift(Duration newDrift) {
-        return new ReplicationOptions(
-                newDrift,
-                reconcileInterval,
-                statusInterval,
-                memberTimeout,
-                stepDownTimeout,
-                failbackDelay,
-                replaceAfter);
     }
 }

@@ -27,7 +27,10 @@ public final class MemberWatches implements AutoCloseable {
         /** Snapshots wait, unless the member answers 403 or 404. */
         UNLESS_DENIED,
         /** Snapshots go on without the type, so one broken kind does not block the member. */
-        OPTIONAL
+        OPTIONAL,
+
+        /** Snapshots leave the type out; see {@link #complete}. */
+        SEPARATE
     }
 
     private record Entry(ResourceWatch watch, SyncRequirement requirement) {
@@ -37,7 +40,9 @@ public final class MemberWatches implements AutoCloseable {
         }
 
         boolean isSyncedOrSkippable() {
-            return watch.isSynced() || (!isRequired() && watch.hasFailed());
+            return requirement == SyncRequirement.SEPARATE
+                    || watch.isSynced()
+                    || (!isRequired() && watch.hasFailed());
         }
     }
 
@@ -64,7 +69,9 @@ public final class MemberWatches implements AutoCloseable {
             ResourceWatch.Scope scope,
             SyncRequirement requirement,
             Runnable onChange) {
-        requestedTypes.add(type);
+        if (requirement != SyncRequirement.SEPARATE) {
+            requestedTypes.add(type);
+        }
         if (watches.containsKey(type)) {
             return;
         }
@@ -122,6 +129,16 @@ public final class MemberWatches implements AutoCloseable {
             }
         }
         return new MemberSnapshot(objects, synced, unwatchable);
+    }
+
+    /**
+     * Returns the cache of one type, if it is in sync and no object was dropped for lack of memory.
+     */
+    public Optional<Map<ResourceKey, Document>> complete(ResourceType type) {
+        return Optional.ofNullable(watches.get(type))
+                .map(Entry::watch)
+                .filter(watch -> watch.isSynced() && budget.truncatedNamespaces().isEmpty())
+                .map(ResourceWatch::objects);
     }
 
     /** Returns true if an object is in a cache. */

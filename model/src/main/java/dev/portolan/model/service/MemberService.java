@@ -112,6 +112,7 @@ public record MemberService(Namespace namespace, Spec spec) {
                     false);
         }
 
+        @Override
         public Spec withServingSince(Optional<Instant> since) {
             return with(since, drained);
         }

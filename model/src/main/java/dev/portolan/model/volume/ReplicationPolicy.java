@@ -93,7 +93,8 @@ public record ReplicationPolicy(String name, Spec spec) {
             }
         }
 
-        public Spec withCsiAddons(Optional<CsiAddons> newCsiAddons) {
+        @Override
+public Spec withCsiAddons(Optional<CsiAddons> newCsiAddons) {
             return with().enforceRpo(enforceRpo && newCsiAddons.isEmpty())
                     .replicas(newCsiAddons.isPresent() ? 1 : replicas)
                     .csiAddons(newCsiAddons)

@@ -2,9 +2,9 @@ package dev.portolan.propagation.apply;
 
 import dev.portolan.model.cluster.ClusterName;
 
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * Paces the move of a workload between member clusters. The source scales down only as replicas
@@ -52,14 +52,9 @@ public final class WorkloadMoveRule {
             DesiredObject desired,
             ClusterName member,
             Map<ClusterName, MemberReplicaCounts> copies) {
-        if (!desired.hasSingleWriter()) {
-            return Optional.empty();
-        }
-        return new TreeMap<>(copies)
-                .entrySet().stream()
-                        .filter(counts -> !counts.getKey().equals(member))
-                        .filter(counts -> !desired.shares().containsKey(counts.getKey()))
-                        .map(Map.Entry::getKey)
-                        .findFirst();
+        return copies.keySet().stream()
+                .filter(other -> !other.equals(member) && !desired.shares().containsKey(other))
+                .min(Comparator.naturalOrder())
+                .filter(_ -> desired.hasSingleWriter());
     }
 }

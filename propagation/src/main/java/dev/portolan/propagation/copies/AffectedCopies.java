@@ -140,7 +140,7 @@ final class AffectedCopies {
         MemberReplicaCounts own = counts.get(view.member());
         return own == null
                 || own.replicas() > share.get()
-                || ClaimRetention.isStopped(copy)
+                || (key.type().equals(ResourceType.STATEFUL_SETS) && ClaimRetention.isStopped(copy))
                 || !snapshot.controls().suspendedMembers().isEmpty();
     }
 }

@@ -15,6 +15,8 @@ import dev.portolan.members.informer.MemberWatches.SyncRequirement;
 import dev.portolan.members.informer.ResourceWatch;
 import dev.portolan.model.autoscale.MemberWorkloads;
 import dev.portolan.model.cluster.Gateway;
+import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -28,11 +30,13 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Watches the objects of one member cluster and publishes the derived state to the {@link
@@ -73,6 +77,10 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
 
     private final InstantSource clock;
     private final Runnable onChange;
+    private final Consumer<ResourceKey> onPortObject;
+
+    /** The last announced caches of the {@link MemberPort#WATCHED_TYPES}. Guarded by itself. */
+    private final Map<ResourceType, Map<ResourceKey, Document>> announced = new HashMap<>();
 
     private volatile boolean closed;
     private volatile boolean connected;
@@ -81,7 +89,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
     private ApiCatalog discovered = ApiCatalog.EMPTY;
 
     /** Absent if the next observation must start from nothing. Guarded by this. */
-    private @Nullable MemberViewUpdater builder;
+    private @Nullable MemberViewUpdater updater;
 
     private volatile Map<ResourceKey, List<Document>> podsByWorkload = Map.of();
 
@@ -89,6 +97,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
      * @param warnings receives a reason and a message, for an invalid inventory or a truncated
      *     namespace
      * @param onChange called when {@link #observe} should run again; must not block
+     * @param onPortObject receives each change of {@link #cached}; must not block
      */
     public MemberObserver(
             MemberConnection connection,
@@ -97,8 +106,10 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
             MembersOptions options,
             InstantSource clock,
             BiConsumer<String, String> warnings,
-            Runnable onChange) {
+            Runnable onChange,
+            Consumer<ResourceKey> onPortObject) {
         this.onChange = onChange;
+        this.onPortObject = onPortObject;
         this.connection = connection;
         this.statusCache = statusCache;
         this.federation = federation;
@@ -143,6 +154,14 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                 ResourceType.EVENTS,
                 ResourceWatch.Scope.withField("reason", PodRefusals.FAILED_CREATE),
                 SyncRequirement.OPTIONAL);
+        for (ResourceType type : MemberPort.WATCHED_TYPES) {
+            watches.watch(
+                    type,
+                    ResourceWatch.Scope.labelled(Map.of())
+                            .withReducer(object -> Optional.of(object.pack())),
+                    SyncRequirement.SEPARATE,
+                    () -> announce(type));
+        }
         boolean isNew = !connected;
         connected = true;
         if (isNew || probation.isDueToEnd(clock.instant())) {
@@ -156,8 +175,23 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                 current ? Optional.of(watches.all(ResourceType.PODS)) : Optional.empty());
         connected = false;
         current = false;
-        builder = null;
+        updater = null;
         watches.close();
+        MemberPort.WATCHED_TYPES.forEach(this::announce);
+    }
+
+    /** Returns the cache of one of the {@link MemberPort#WATCHED_TYPES}, if it is complete. */
+    public Optional<Map<ResourceKey, Document>> cached(ResourceType type) {
+        return watches.complete(type);
+    }
+
+    private void announce(ResourceType type) {
+        synchronized (announced) {
+            Map<ResourceKey, Document> objects = cached(type).orElse(Map.of());
+            PersistentMap.changedKeys(announced.getOrDefault(type, Map.of()), objects)
+                    .forEach(onPortObject);
+            announced.put(type, objects);
+        }
     }
 
     @Override
@@ -274,11 +308,11 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
         }
         Instant now = clock.instant();
         MemberViewUpdater views =
-                builder == null || probation.isDueToEnd(now)
+                updater == null || probation.isDueToEnd(now)
                         ? new MemberViewUpdater(
                                 connection.member(), federation, probation::readyLimit)
-                        : builder;
-        builder = null; // A builder that throws is not used again.
+                        : updater;
+        updater = null; // An updater that throws is not used again.
         probation.recordObservation(snapshot.all(ResourceType.PODS), now);
         MemberView.Observation observation =
                 views.next(
@@ -289,7 +323,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                                 context.gateway(),
                                 version,
                                 connection.catalog().kinds()));
-        builder = views;
+        updater = views;
         podsByWorkload = views.podsByWorkload();
         String previousReason = statusCache.view(connection.member()).quarantineReason();
         statusCache.update(connection.member(), view -> view.withObservation(observation));

@@ -81,7 +81,7 @@ final class MemberViewUpdater {
 
     /**
      * @param readyLimit gives the maximum number of a workload's pods that a move may count as
-     *     ready. If its answers change, a new builder is needed.
+     *     ready. If its answers change, a new updater is needed.
      */
     MemberViewUpdater(
             ClusterName member,
@@ -93,7 +93,7 @@ final class MemberViewUpdater {
     }
 
     /**
-     * Returns the observation of a later version. After an exception, the builder must not be used
+     * Returns the observation of a later version. After an exception, the updater must not be used
      * again.
      */
     MemberView.Observation next(Input next) {

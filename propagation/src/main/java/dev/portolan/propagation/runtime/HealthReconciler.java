@@ -84,6 +84,7 @@ final class HealthReconciler implements Reconciler<ClusterName> {
                                     leader,
                                     identities,
                                     () -> sessions.cacheChanges.publish(name),
+                                    sessions.portObjects::publish,
                                     () -> earlyProbes.publish(name)));
                 }
             }

@@ -8,10 +8,12 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberObserver;
 
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The leader's watches of one member cluster and its health probe, over one connection. */
@@ -21,6 +23,7 @@ record MemberSession(MemberConnection connection, MemberObserver observer, Membe
      * Creates a session, which starts its watches in its first probe. The callbacks must not block.
      *
      * @param observe called when the member should be observed again
+     * @param portObjects receives the changes of {@link MemberObserver#cached}
      * @param probe called when the member should be probed early
      */
     static MemberSession of(
@@ -28,6 +31,7 @@ record MemberSession(MemberConnection connection, MemberObserver observer, Membe
             LeaderContext leader,
             ClusterIdentities identities,
             Runnable observe,
+            Consumer<ResourceKey> portObjects,
             Runnable probe) {
         ClusterName member = connection.member();
         HealthEvents.Recorder events =
@@ -42,7 +46,8 @@ record MemberSession(MemberConnection connection, MemberObserver observer, Membe
                         leader.clock(),
                         (reason, message) ->
                                 events.record(EventSink.Severity.Warning, reason, message),
-                        observe);
+                        observe,
+                        portObjects);
         Supplier<Optional<MemberCluster>> stored =
                 () ->
                         leader.store()

@@ -9,12 +9,14 @@ import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /**
  * The leader's running sessions, which {@link HealthReconciler} adds and removes. As a port, it
@@ -29,6 +31,8 @@ final class MemberSessions implements MemberPort {
     /** Announces each member whose connection has just passed the check of its identity. */
     final Listeners<ClusterName> verifications = new Listeners<>();
 
+    final Listeners<ResourceKey> portObjects = new Listeners<>();
+
     /**
      * Returns the connection for writes to a member. New credentials may lead to another cluster,
      * while the member still counts as Ready.
@@ -36,14 +40,18 @@ final class MemberSessions implements MemberPort {
      * @throws MemberException unless the connection is known to lead to the cluster that joined
      */
     MemberConnection verifiedConnection(ClusterName member) {
-        return Optional.ofNullable(byMember.get(member))
-                .filter(session -> session.prober().isIdentityVerified())
+        return verified(member)
                 .map(MemberSession::connection)
                 .orElseThrow(() ->
                         new MemberException(
                                 member,
                                 MemberException.Reason.UNREACHABLE,
                                 "its identity has not been checked on the current connection yet"));
+    }
+
+    private Optional<MemberSession> verified(ClusterName member) {
+        return Optional.ofNullable(byMember.get(member))
+                .filter(session -> session.prober().isIdentityVerified());
     }
 
     @Override
@@ -68,5 +76,15 @@ final class MemberSessions implements MemberPort {
     @Override
     public void delete(ClusterName member, ResourceKey key, Term term) {
         verifiedConnection(member).delete(key, term, MemberConnection.WriteGuard.NONE);
+    }
+
+    @Override
+    public Optional<Map<ResourceKey, Document>> cached(ClusterName member, ResourceType type) {
+        return verified(member).flatMap(session -> session.observer().cached(type));
+    }
+
+    @Override
+    public ResourceStore.Subscription subscribe(Consumer<ResourceKey> listener) {
+        return portObjects.add(listener);
     }
 }

@@ -159,7 +159,8 @@ class MemberProberIT {
                                 MembersOptions.DEMO,
                                 clock,
                                 (_, _) -> {},
-                                () -> {});
+                                () -> {},
+                                _ -> {});
                 var prober =
                         new MemberProber(
                                 connection,

@@ -2,6 +2,8 @@ package dev.portolan.replication.agent;
 
 import dev.portolan.replication.mover.PeerTls;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.time.Duration;
 
 /**
@@ -13,12 +15,14 @@ import java.time.Duration;
  * @param transferTimeout the idle timeout of a transfer
  * @param tls the credentials with which this member's agents authenticate to their peers
  */
+@RecordBuilder
 public record VolumeAgentOptions(
         Duration pollInterval,
         Duration writeMargin,
         Duration freezeTimeout,
         Duration transferTimeout,
-        PeerTls tls) {
+        PeerTls tls)
+        implements VolumeAgentOptionsBuilder.With {
     public static VolumeAgentOptions defaults(PeerTls tls) {
         return new VolumeAgentOptions(
                 Duration.ofMillis(300),

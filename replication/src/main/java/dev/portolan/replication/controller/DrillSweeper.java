@@ -92,6 +92,7 @@ final class DrillSweeper implements Reconciler<ResourceKey> {
         MemberCluster cluster = MemberCluster.read(stored.get().content());
         List<Document> drills =
                 cluster.lacksApi(VolumeDrill.API)
+                                || !members.mayHave(member, VolumeDrill.TYPE, _ -> true)
                         ? List.of()
                         : members.list(member, VolumeDrill.TYPE, Namespace.NONE, Map.of());
         drills.stream()

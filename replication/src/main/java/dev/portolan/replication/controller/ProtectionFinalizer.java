@@ -88,6 +88,13 @@ final class ProtectionFinalizer {
         return false;
     }
 
+    /** Returns true if {@link #prepare} would change nothing, and return true. */
+    static boolean isPrepared(StoredObject stored, ApplicationView view, Instant now) {
+        return finalizers(stored.content()).contains(FINALIZER)
+                && !isDeleted(stored)
+                && StaleVolumeCheck.hold(view, false, now).isEmpty();
+    }
+
     /** Ends protection if that is safe. Returns true if reconciliation must go on meanwhile. */
     private boolean awaitRelease(
             StoredObject stored, ApplicationView view, Term term, Instant now) {

@@ -78,7 +78,9 @@ final class ReleasedGroupSweeper implements Reconciler<ResourceKey> {
         if (member.isEmpty() || member.get().lacksApi(VolumeGroup.API)) {
             return ReconcileResult.DONE;
         }
-        if (member.get().hasBeenReadyFor(readyFor, clock.instant())) {
+        if (member.get().hasBeenReadyFor(readyFor, clock.instant())
+                && members.mayHave(
+                        member.get().name(), ResourceType.VOLUME_GROUPS, this::isReleased)) {
             sweep(member.get().name());
         }
         return ReconcileResult.after(interval);
@@ -87,22 +89,27 @@ final class ReleasedGroupSweeper implements Reconciler<ResourceKey> {
     private void sweep(ClusterName member) {
         for (Document object :
                 members.list(member, ResourceType.VOLUME_GROUPS, Namespace.NONE, Map.of())) {
-            VolumeGroup.Spec spec = VolumeGroup.read(object).spec();
-            GroupName group = GroupName.parse(spec.group());
-            var application =
-                    new ResourceKey(
-                            ResourceType.PROTECTED_APPLICATIONS,
-                            group.namespace(),
-                            group.application());
-            if ((group.belongsToFurtherPod()
-                            || store.get(application, ReadConsistency.LOCAL).isEmpty())
-                    && epochs.current(group)
-                            .filter(Grant::isReleased)
-                            .filter(grant -> spec.epoch().compareTo(grant.epoch()) < 0)
-                            .isPresent()) {
+            if (isReleased(object)) {
+                GroupName group = GroupName.parse(object.text("spec", "group"));
                 members.delete(member, ApplicationViewReader.volumeGroupKey(group), term);
                 LOG.info("event=volume-group-swept member={} group={}", member, group);
             }
         }
+    }
+
+    private boolean isReleased(Document object) {
+        VolumeGroup.Spec spec = VolumeGroup.read(object).spec();
+        GroupName group = GroupName.parse(spec.group());
+        var application =
+                new ResourceKey(
+                        ResourceType.PROTECTED_APPLICATIONS,
+                        group.namespace(),
+                        group.application());
+        return (group.belongsToFurtherPod()
+                        || store.get(application, ReadConsistency.LOCAL).isEmpty())
+                && epochs.current(group)
+                        .filter(Grant::isReleased)
+                        .filter(grant -> spec.epoch().compareTo(grant.epoch()) < 0)
+                        .isPresent();
     }
 }

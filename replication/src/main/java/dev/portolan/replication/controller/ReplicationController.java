@@ -1,7 +1,10 @@
 package dev.portolan.replication.controller;
 
+import com.google.common.collect.Comparators;
+
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
+import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
@@ -13,6 +16,7 @@ import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.replication.ReplicationOptions;
 import dev.portolan.replication.lifecycle.StaleVolumeCheck;
 import dev.portolan.replication.operation.OperationDecider;
+import dev.portolan.replication.recovery.ProtectionPhase;
 import dev.portolan.replication.recovery.ReconcileTime;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationViewReader;
@@ -27,13 +31,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * The reconciler of ProtectedApplications. It runs each one periodically, because leases and
- * failovers depend on time and on the members' objects.
+ * The reconciler of ProtectedApplications. A Protected one with nothing to do is <em>at rest</em>:
+ * it runs after a change, and on the members' watch caches. Any other runs periodically and reads
+ * its members, because leases and failovers depend on time. So no act rests on a cache.
  */
 final class ReplicationController implements Reconciler<ResourceKey> {
     private final ResourceStore store;
     private final InstantSource clock;
     private final Duration interval;
+    private final Duration maxRest;
+    private final MemberPort members;
+    private final RestingApplications resting = new RestingApplications();
     private final Term term;
     private final ReplicationReconciler reconciler;
     private final ApplicationViewReader reader;
@@ -51,6 +59,8 @@ final class ReplicationController implements Reconciler<ResourceKey> {
         store = ports.store();
         clock = ports.clock();
         interval = options.reconcileInterval();
+        maxRest = options.statusInterval();
+        members = ports.members();
         this.term = term;
         this.reader = reader;
         reconciler = new ReplicationReconciler(options);
@@ -62,14 +72,22 @@ final class ReplicationController implements Reconciler<ResourceKey> {
 
     @Override
     public List<ResourceType> types() {
-        return List.of(ResourceType.PROTECTED_APPLICATIONS);
+        return RestingApplications.TYPES;
     }
 
     @Override
     public void observe(WatchEvent event, Consumer<ResourceKey> enqueue) {
-        if (event.type() != WatchEvent.Type.MODIFIED) {
-            enqueue.accept(event.object().key());
+        ResourceKey key = event.object().key();
+        if (key.type().equals(ResourceType.PROTECTED_APPLICATIONS)
+                && event.type() != WatchEvent.Type.MODIFIED) {
+            enqueue.accept(key);
         }
+        resting.affectedBy(event).forEach(enqueue);
+    }
+
+    @Override
+    public List<ResourceStore.Subscription> subscribe(Consumer<ResourceKey> enqueue) {
+        return List.of(members.subscribe(object -> resting.ownersOf(object).forEach(enqueue)));
     }
 
     @Override
@@ -77,19 +95,74 @@ final class ReplicationController implements Reconciler<ResourceKey> {
         Optional<StoredObject> stored = store.get(key, ReadConsistency.LOCAL);
         if (stored.isEmpty()) {
             states.remove(key);
+            resting.remove(key);
             return ReconcileResult.DONE;
         }
         Duration began = sinceStart();
-        step(stored.get());
+        ProtectedApplication application =
+                ProtectedApplication.readWithinLimits(stored.get().content());
+        if (application.status().phase().equals(ProtectionPhase.Protected.name())) {
+            // From here on no change is missed. One of the application itself may have come just
+            // before.
+            resting.add(key, application);
+            Optional<Duration> rest =
+                    store.get(key, ReadConsistency.LOCAL).equals(stored)
+                            ? tryRest(stored.get(), application)
+                            : Optional.empty();
+            if (rest.isPresent()) {
+                return ReconcileResult.after(rest.get());
+            }
+        }
+        resting.remove(key);
+        step(stored.get(), application);
         // A primary may wait for this loop's vote, so a slow step must not lengthen the period.
         return ReconcileResult.after(
                 Collections.max(
                         List.of(interval.minus(sinceStart().minus(began)), interval.dividedBy(2))));
     }
 
-    private void step(StoredObject stored) throws InterruptedException {
-        ApplicationViewReader.Result read =
-                reader.read(ProtectedApplication.readWithinLimits(stored.content()));
+    /**
+     * Returns the time until the next check if the application is at rest. Otherwise it changes
+     * nothing.
+     */
+    private Optional<Duration> tryRest(StoredObject stored, ProtectedApplication application)
+            throws InterruptedException {
+        Optional<ApplicationView> view =
+                reader.readCached(application)
+                        .filter(read -> read.surplus().isEmpty())
+                        .map(ApplicationViewReader.Result::view)
+                        .filter(found ->
+                                ProtectionFinalizer.isPrepared(stored, found, clock.instant()));
+        if (view.isEmpty()) {
+            return Optional.empty();
+        }
+        ReplicationReconciler.Result result = decide(stored.key(), view.get());
+        if (!ReplicationReconciler.isAtRest(view.get(), result)
+                || !runner.run(stored, result.effects(), term)) {
+            return Optional.empty();
+        }
+        states.put(stored.key(), result.state());
+        // Snapshots that stop arriving cause no change.
+        return view.get()
+                .policy()
+                .map(policy ->
+                        Comparators.max(
+                                interval,
+                                Comparators.min(
+                                        maxRest, policy.spec().rpoDuration().dividedBy(3))));
+    }
+
+    private ReplicationReconciler.Result decide(ResourceKey key, ApplicationView view) {
+        return reconciler.reconcile(
+                states.getOrDefault(key, ReplicationReconciler.State.INITIAL),
+                view,
+                new ReconcileTime(clock.instant(), sinceStart()),
+                term);
+    }
+
+    private void step(StoredObject stored, ProtectedApplication application)
+            throws InterruptedException {
+        ApplicationViewReader.Result read = reader.read(application);
         ApplicationView view = read.view();
         if (StaleVolumeCheck.isOnHold(view.application().status())) {
             operationWriter.write(
@@ -103,12 +176,7 @@ final class ReplicationController implements Reconciler<ResourceKey> {
                 || !finalizer.prepare(stored, view, term, clock.instant())) {
             return;
         }
-        ReplicationReconciler.Result result =
-                reconciler.reconcile(
-                        states.getOrDefault(stored.key(), ReplicationReconciler.State.INITIAL),
-                        view,
-                        new ReconcileTime(clock.instant(), sinceStart()),
-                        term);
+        ReplicationReconciler.Result result = decide(stored.key(), view);
         states.put(stored.key(), result.state());
         if (runner.run(stored, result.effects(), term)) {
             operationWriter.write(result.operations());

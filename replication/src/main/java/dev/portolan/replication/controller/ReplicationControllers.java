@@ -66,6 +66,7 @@ public final class ReplicationControllers {
                                 term ->
                                         new ReplicationController(
                                                 ports, readers.get(), options, term))
+                        .withBatchDelay(step.dividedBy(4))
                         .withMaxBackoff(step),
                 Controller.of(
                                 "drills",

@@ -9,6 +9,7 @@ import dev.portolan.replication.operation.OperationUpdate;
 import dev.portolan.replication.operation.RecoveryRecorder;
 import dev.portolan.replication.recovery.GroupDecision;
 import dev.portolan.replication.recovery.GroupDecision.WaitTimers;
+import dev.portolan.replication.recovery.ProtectionPhase;
 import dev.portolan.replication.recovery.ReconcileTime;
 import dev.portolan.replication.recovery.RecoveryContext;
 import dev.portolan.replication.recovery.RecoveryDecider;
@@ -128,6 +129,22 @@ public final class ReplicationReconciler {
                 new State(timersByGroup, lastStatusUpdate),
                 effects,
                 operations.decide(context, change.after(), decisions));
+    }
+
+    /**
+     * Returns true if a result leaves a Protected application as it is, apart from the counters in
+     * its status.
+     */
+    static boolean isAtRest(ApplicationView view, Result result) {
+        Status before = view.application().status();
+        return before.phase().equals(ProtectionPhase.Protected.name())
+                && !ProtectionStatusBuilder.missesRpo(before)
+                && view.operations().isEmpty()
+                && result.effects().stream()
+                        .allMatch(effect ->
+                                effect instanceof ReplicationEffect.UpdateStatus(Status after)
+                                        && !new ProtectionStatusChange(before, after)
+                                                .isSignificant());
     }
 
     /**

@@ -106,7 +106,10 @@ final class RetainedCopyMirror implements Reconciler<ResourceKey> {
         Optional<MemberCluster> member = findMember(key);
         if (member.isEmpty() || member.get().lacksApi(RetainedCopy.API)) {
             known.forEach(this::forget);
-        } else if (member.get().isReady()) {
+        } else if (member.get().isReady()
+                && (!known.isEmpty()
+                        || members.mayHave(
+                                member.get().name(), ResourceType.RETAINED_COPIES, _ -> true))) {
             mirror(member.get().name(), known);
         }
         return member.isEmpty() ? ReconcileResult.DONE : ReconcileResult.after(interval);

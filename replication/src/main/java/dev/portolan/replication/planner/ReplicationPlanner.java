@@ -1,5 +1,7 @@
 package dev.portolan.replication.planner;
 
+import com.google.common.collect.Iterables;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencyMatrix;
 import dev.portolan.model.cluster.MemberCluster;
@@ -17,11 +19,14 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Selects the member clusters that hold the replicas of a volume group: standby copies of the
@@ -72,34 +77,17 @@ public final class ReplicationPlanner {
     public Selection select(Input input, Instant now) {
         Map<ClusterName, MemberCluster> members = new HashMap<>();
         input.members().forEach(member -> members.put(member.name(), member));
-        LatencyMatrix latency = LatencyMatrix.of(input.members());
+
         Set<String> usedDomains = new HashSet<>();
         MemberCluster primary = members.get(input.primary());
         if (primary != null) {
             usedDomains.add(failureDomain(primary, input.policy()));
         }
-        List<MemberCluster> candidates =
-                members.values().stream()
-                        .filter(member -> !member.name().equals(input.primary()))
-                        .sorted(
-                                Comparator.comparing((MemberCluster member) ->
-                                                isBarred(input, member)
-                                                        || pausesWriters(input, member))
-                                        .thenComparingInt(member -> rank(input, member))
-                                        .thenComparing(member ->
-                                                hasVerdict(
-                                                        input, member, PlacementVerdict::lacksRoom))
-                                        .thenComparingDouble(member ->
-                                                latency.between(input.primary(), member.name())
-                                                        .orElse(Double.MAX_VALUE))
-                                        .thenComparing(MemberCluster::name))
-                        .toList();
+        Iterator<MemberCluster> candidates = candidates(input, members);
         List<ClusterName> replicas = new ArrayList<>();
         List<String> rejections = new ArrayList<>();
-        for (MemberCluster member : candidates) {
-            if (replicas.size() == input.policy().replicas()) {
-                break;
-            }
+        while (replicas.size() < input.policy().replicas() && candidates.hasNext()) {
+            MemberCluster member = candidates.next();
             String domain = failureDomain(member, input.policy());
             Optional<String> rejection =
                     usedDomains.contains(domain)
@@ -130,18 +118,49 @@ public final class ReplicationPlanner {
     }
 
     /**
-     * A replica on a drained or forbidden member cannot take over, so it stays only for want of
-     * another.
+     * Returns the members other than the primary, best first. The others are ranked only if the
+     * current replicas do not suffice. A replica on a drained or forbidden member cannot take over,
+     * so it stays only for want of another.
      */
-    private static boolean isBarred(Input input, MemberCluster member) {
-        return hasVerdict(input, member, PlacementVerdict::isBarred);
+    private static Iterator<MemberCluster> candidates(
+            Input input, Map<ClusterName, MemberCluster> members) {
+        Set<ClusterName> barred = membersWith(input, PlacementVerdict::isBarred);
+        Predicate<MemberCluster> isLastResort =
+                member -> barred.contains(member.name()) || pausesWriters(input, member);
+        List<MemberCluster> kept =
+                input.current().stream()
+                        .distinct()
+                        .filter(name -> !name.equals(input.primary()))
+                        .flatMap(name -> Stream.ofNullable(members.get(name)))
+                        .filter(isLastResort.negate())
+                        .toList();
+        Iterable<MemberCluster> others =
+                () -> {
+                    LatencyMatrix latency = LatencyMatrix.of(input.members());
+                    Set<ClusterName> full = membersWith(input, PlacementVerdict::lacksRoom);
+                    return members.values().stream()
+                            .filter(member ->
+                                    !member.name().equals(input.primary())
+                                            && !kept.contains(member))
+                            .sorted(
+                                    Comparator.comparing(isLastResort::test)
+                                            .thenComparingInt(member -> rank(input, member))
+                                            .thenComparing(member -> full.contains(member.name()))
+                                            .thenComparingDouble(member ->
+                                                    latency.between(input.primary(), member.name())
+                                                            .orElse(Double.MAX_VALUE))
+                                            .thenComparing(MemberCluster::name))
+                            .iterator();
+                };
+        return Iterables.concat(kept, others).iterator();
     }
 
-    private static boolean hasVerdict(
-            Input input, MemberCluster member, Predicate<PlacementVerdict> condition) {
+    private static Set<ClusterName> membersWith(
+            Input input, Predicate<PlacementVerdict> condition) {
         return input.verdicts().stream()
-                .filter(verdict -> verdict.cluster().equals(member.name()))
-                .anyMatch(condition);
+                .filter(condition)
+                .map(PlacementVerdict::cluster)
+                .collect(Collectors.toSet());
     }
 
     /**

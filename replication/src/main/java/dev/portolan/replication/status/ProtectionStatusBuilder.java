@@ -284,4 +284,10 @@ public final class ProtectionStatusBuilder {
                         condition.type().equals(RPO_MET) && condition.status().equals("False"))
                 .anyMatch(condition -> advanced || condition.reason().equals(RPO_UNACHIEVABLE));
     }
+
+    /** Returns true if a status reports that a replica is later than the RPO. */
+    public static boolean missesRpo(ProtectedApplication.Status status) {
+        return status.conditions().stream()
+                .anyMatch(condition -> condition.type().equals(RPO_MET) && !condition.isTrue());
+    }
 }

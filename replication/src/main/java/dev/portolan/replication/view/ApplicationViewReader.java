@@ -62,6 +62,7 @@ public final class ApplicationViewReader {
     private static final int MAX_COHORT = 64;
 
     private final ResourceStore store;
+    private final MemberPort members;
     private final VolumeGroupFetcher fetcher;
     private final EpochStore epochs;
     private final ExecutorService executor;
@@ -75,6 +76,7 @@ public final class ApplicationViewReader {
             ExecutorService executor,
             Duration memberTimeout) {
         this.store = store;
+        this.members = members;
         this.epochs = epochs;
         this.executor = executor;
         this.verdictCache = verdictCache;
@@ -88,7 +90,74 @@ public final class ApplicationViewReader {
      */
     public record Result(ApplicationView view, List<GroupView> surplus) {}
 
+    /** Reads the VolumeGroups from the members. */
     public Result read(ProtectedApplication application) throws InterruptedException {
+        Map<ClusterName, MemberCluster> clusters = clusters();
+        return read(
+                application,
+                clusters,
+                (names, layout, involved) -> readGroups(names, layout, clusters, involved));
+    }
+
+    /**
+     * Takes the VolumeGroups from the members' watches, so the result {@linkplain MemberPort#cached
+     * may be out of date}. Empty if a Ready member's watch is not in sync, or an object cannot be
+     * read.
+     */
+    public Optional<Result> readCached(ProtectedApplication application)
+            throws InterruptedException {
+        Map<ClusterName, MemberCluster> clusters = clusters();
+        Map<ClusterName, Map<ResourceKey, Document>> caches = new HashMap<>();
+        for (MemberCluster member : clusters.values()) {
+            if (member.isReady() && !member.lacksApi(VolumeGroup.API)) {
+                Optional<Map<ResourceKey, Document>> cache =
+                        members.cached(member.name(), ResourceType.VOLUME_GROUPS);
+                if (cache.isEmpty()) {
+                    return Optional.empty();
+                }
+                caches.put(member.name(), cache.get());
+            }
+        }
+        try {
+            return Optional.of(
+                    read(
+                            application,
+                            clusters,
+                            (names, layout, _) ->
+                                    names.stream()
+                                            .map(name -> cachedGroup(name, layout, caches))
+                                            .toList()));
+        } catch (DocumentException e) {
+            return Optional.empty(); // A read from the members reports it.
+        }
+    }
+
+    private GroupView cachedGroup(
+            GroupName name,
+            VolumeGroupLayout layout,
+            Map<ClusterName, Map<ResourceKey, Document>> caches) {
+        ResourceKey key = volumeGroupKey(name);
+        Map<ClusterName, VolumeGroup> found = new HashMap<>();
+        caches.forEach((member, cache) ->
+                Optional.ofNullable(cache.get(key))
+                        .ifPresent(object ->
+                                found.put(member, VolumeGroupFetcher.read(name, object))));
+        return new GroupView(
+                name,
+                layout.claims().getOrDefault(name, List.of()),
+                epochs.current(name),
+                leaseOf(name),
+                caches.keySet(),
+                found);
+    }
+
+    private interface GroupSource {
+        List<GroupView> read(
+                Collection<GroupName> names, VolumeGroupLayout layout, Set<ClusterName> involved)
+                throws InterruptedException;
+    }
+
+    private Map<ClusterName, MemberCluster> clusters() {
         Map<ClusterName, MemberCluster> clusters = new HashMap<>();
         for (StoredObject stored :
                 store.list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, ReadConsistency.LOCAL)
@@ -96,6 +165,14 @@ public final class ApplicationViewReader {
             parse(stored, MemberCluster::read)
                     .ifPresent(member -> clusters.put(member.name(), member));
         }
+        return clusters;
+    }
+
+    private Result read(
+            ProtectedApplication application,
+            Map<ClusterName, MemberCluster> clusters,
+            GroupSource source)
+            throws InterruptedException {
         WorkloadRef ref = application.workloadRef();
         Optional<Document> workload = get(application.workloadKey()).map(StoredObject::content);
         VolumeGroupLayout layout =
@@ -112,8 +189,8 @@ public final class ApplicationViewReader {
                         .filter(operation -> !operation.isDrill())
                         .toList();
         Set<ClusterName> involved = involvedIn(application, operations);
-        List<GroupView> groups = readGroups(layout.claims().keySet(), layout, clusters, involved);
-        List<GroupView> surplus = readGroups(layout.surplus(), layout, clusters, involved);
+        List<GroupView> groups = source.read(layout.claims().keySet(), layout, involved);
+        List<GroupView> surplus = source.read(layout.surplus(), layout, involved);
         // The decision to stop the application must not rest on an old verdict.
         boolean mayStopSoon = !operations.isEmpty() && application.status().recovery().isEmpty();
         var view =

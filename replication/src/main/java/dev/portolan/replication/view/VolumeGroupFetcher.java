@@ -146,8 +146,8 @@ final class VolumeGroupFetcher {
      * Rejects the object of another group with the same object name, so that it is never
      * overwritten or deleted.
      */
-    private static VolumeGroup read(GroupName group, Document object) {
-        VolumeGroup found = VolumeGroup.read(object);
+    static VolumeGroup read(GroupName group, Document object) {
+        VolumeGroup found = object.decodeCached(VolumeGroup.class, VolumeGroup::read);
         if (!found.spec().group().equals(group.toString())) {
             throw new DocumentException(
                     "spec.group", "the object belongs to " + found.spec().group());

@@ -18,6 +18,7 @@ import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.DrillResult;
 import dev.portolan.model.volume.Epoch;
@@ -282,5 +283,15 @@ final class DrillTestbed implements MemberPort, AutoCloseable {
     @Override
     public void close() {
         store.close();
+    }
+
+    @Override
+    public Optional<Map<ResourceKey, Document>> cached(ClusterName member, ResourceType type) {
+        return Optional.empty();
+    }
+
+    @Override
+    public ResourceStore.Subscription subscribe(Consumer<ResourceKey> listener) {
+        return () -> {};
     }
 }

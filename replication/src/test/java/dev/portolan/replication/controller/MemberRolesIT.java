@@ -18,9 +18,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /** Tests which members and Leases the controller uses for an application. */
 @Timeout(60)
@@ -28,15 +30,45 @@ class MemberRolesIT {
     @TempDir Path root;
 
     @Test
-    void aMemberWithoutAPartIsNotPolledUntilItGetsOne() throws Exception {
+    void aStalledWatchCausesReadsAndNoFalseAlarm() throws Exception {
+        try (var federation = new ReplicationTestbed(root, "fra", "lon")) {
+            protect(federation);
+            awaitSnapshots(federation, 2);
+
+            federation.member("lon").stallWatch();
+            federation.member("lon").reads().set(0);
+
+            await().until(() -> federation.member("lon").reads().get() >= 5);
+            awaitSnapshots(federation, 1);
+            assertThat(federation.status().phase()).isEqualTo("Protected");
+            assertThat(federation.events()).noneMatch(event -> event.startsWith("Degraded"));
+        }
+    }
+
+    private static void awaitSnapshots(ReplicationTestbed federation, int count) {
+        long first = federation.status().replicas().getFirst().generation().value();
+        TestbedProbes.awaitStatus(
+                federation,
+                status -> status.replicas().getFirst().generation().value() >= first + count);
+    }
+
+    @Test
+    void noMemberIsReadWhileTheApplicationIsAtRest() throws Exception {
         try (var federation = new ReplicationTestbed(root, "fra", "lon", "vir")) {
             protect(federation);
-            AtomicInteger primary = federation.member("fra").reads();
-            int readsOfBystander = federation.member("vir").reads().get();
-            primary.set(0);
+            List<AtomicInteger> reads =
+                    Stream.of("fra", "lon", "vir")
+                            .map(name -> federation.member(name).reads())
+                            .toList();
 
-            await().until(() -> primary.get() >= 5);
-            assertThat(federation.member("vir").reads()).hasValue(readsOfBystander);
+            // A slow machine may make a snapshot late, which ends the rest.
+            await().atMost(Duration.ofSeconds(40))
+                    .pollInSameThread()
+                    .untilAsserted(() -> {
+                        reads.forEach(count -> count.set(0));
+                        awaitSnapshots(federation, 2);
+                        assertThat(reads).allMatch(count -> count.get() == 0);
+                    });
 
             federation.editPolicy(spec -> spec.put("replicas", 2));
             await().until(() -> !federation.member("vir").listGroups().isEmpty());

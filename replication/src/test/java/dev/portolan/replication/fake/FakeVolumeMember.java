@@ -1,10 +1,14 @@
 package dev.portolan.replication.fake;
 
+import com.google.common.collect.Maps;
+
+import dev.portolan.controller.Listeners;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.RetainedCopy;
@@ -14,6 +18,8 @@ import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.agent.ClaimMounts;
 import dev.portolan.replication.agent.MemberVolumeApi;
 import dev.portolan.replication.csiaddons.StorageApi;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +38,10 @@ import java.util.function.Predicate;
 
 /** A fake member cluster with VolumeGroup objects in memory and a directory for each claim. */
 public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
+    final Listeners<ResourceKey> changes = new Listeners<>();
+
     private final Path claimsRoot;
+    private volatile Optional<Map<ResourceKey, Document>> stalledWatch = Optional.empty();
     private final Map<String, Document> objects = new ConcurrentHashMap<>();
     private final Map<String, Bytes> claimSizes = new ConcurrentHashMap<>();
     private final Set<String> terminating = ConcurrentHashMap.newKeySet();
@@ -83,7 +92,7 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
         isMounted = claims;
     }
 
-    /** Counts the control cluster's reads of single objects. */
+    /** Counts the control cluster's reads and lists. */
     public AtomicInteger reads() {
         return reads;
     }
@@ -99,6 +108,27 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
     List<Document> documents(ResourceType type) {
         return List.copyOf(
                 (type.equals(ResourceType.RETAINED_COPIES) ? retained : objects).values());
+    }
+
+    /** Makes the watch of VolumeGroups miss all further changes, without an error. */
+    public void stallWatch() {
+        stalledWatch = Optional.of(watched(ResourceType.VOLUME_GROUPS));
+    }
+
+    Map<ResourceKey, Document> watched(ResourceType type) {
+        if (type.equals(ResourceType.VOLUME_GROUPS) && stalledWatch.isPresent()) {
+            return stalledWatch.get();
+        }
+        return Maps.uniqueIndex(
+                documents(type),
+                object -> new ResourceKey(type, object.namespace(), object.name()));
+    }
+
+    private void announce(@Nullable Document group) {
+        if (group != null && stalledWatch.isEmpty()) {
+            changes.publish(
+                    new ResourceKey(ResourceType.VOLUME_GROUPS, group.namespace(), group.name()));
+        }
     }
 
     @Override
@@ -118,7 +148,7 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
     }
 
     public void delete(String name) {
-        objects.remove(name);
+        announce(objects.remove(name));
     }
 
     /** Applies a spec, or returns empty if the leader's term is stale, as real members do. */
@@ -163,9 +193,11 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
             GroupName group, Function<VolumeGroup, Optional<VolumeGroupStatus>> change) {
         Optional<VolumeGroupStatus> status = find(group).flatMap(change);
         status.ifPresent(next ->
-                objects.computeIfPresent(
-                        VolumeGroup.objectName(group),
-                        (_, old) -> old.edit(root -> root.set("status", Json.tree(next)))));
+                announce(
+                        objects.computeIfPresent(
+                                VolumeGroup.objectName(group),
+                                (_, old) ->
+                                        old.edit(root -> root.set("status", Json.tree(next))))));
         return status.isPresent();
     }
 

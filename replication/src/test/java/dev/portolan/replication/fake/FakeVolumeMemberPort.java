@@ -7,12 +7,14 @@ import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** A {@link MemberPort} over {@link FakeVolumeMember} instances. It holds only VolumeGroups. */
 public record FakeVolumeMemberPort(Map<ClusterName, FakeVolumeMember> members)
@@ -37,6 +39,7 @@ public record FakeVolumeMemberPort(Map<ClusterName, FakeVolumeMember> members)
             ResourceType type,
             Namespace namespace,
             Map<String, String> labels) {
+        requireReachable(member).reads().incrementAndGet();
         return requireReachable(member).documents(type);
     }
 
@@ -60,5 +63,19 @@ public record FakeVolumeMemberPort(Map<ClusterName, FakeVolumeMember> members)
             throw new MemberException(name, MemberException.Reason.UNREACHABLE, "no response");
         }
         return member;
+    }
+
+    @Override
+    public Optional<Map<ResourceKey, Document>> cached(ClusterName member, ResourceType type) {
+        return Optional.ofNullable(members.get(member))
+                .filter(FakeVolumeMember::isReachable)
+                .map(found -> found.watched(type));
+    }
+
+    @Override
+    public ResourceStore.Subscription subscribe(Consumer<ResourceKey> listener) {
+        List<ResourceStore.Subscription> all =
+                members.values().stream().map(member -> member.changes.add(listener)).toList();
+        return () -> all.forEach(ResourceStore.Subscription::close);
     }
 }

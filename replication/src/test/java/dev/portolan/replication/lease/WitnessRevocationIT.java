@@ -29,8 +29,8 @@ import java.util.Optional;
 
 /** Tests that a revocation ends the votes on a connection that is already open, on either side. */
 class WitnessRevocationIT {
-    private static final Instant NOW = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-    private static final PeerAuthority AUTHORITY = PeerAuthority.create(NOW);
+    private final Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    private final PeerAuthority authority = PeerAuthority.create(now);
     private static final ClusterName PRIMARY = new ClusterName("fra");
     private static final ClusterName WITNESS = new ClusterName("ams");
     private static final GroupName GROUP = GroupName.parse("shop/db/data");
@@ -62,7 +62,7 @@ class WitnessRevocationIT {
 
             Files.writeString(
                     mount.resolve(AgentObjects.revocationKey(new ClusterName(member))),
-                    NOW.plusSeconds(secondsLater).toString());
+                    now.plusSeconds(secondsLater).toString());
 
             for (int attempt = 0; attempt < 2; attempt++) {
                 assertThat(client.ask(GROUP, new Epoch(2)).getClass().getSimpleName())
@@ -72,6 +72,6 @@ class WitnessRevocationIT {
     }
 
     private PeerTls tls(ClusterName member) {
-        return AUTHORITY.issue(member, NOW).tls().refusing(Revocations.mountedAt(mount));
+        return authority.issue(member, now).tls().refusing(Revocations.mountedAt(mount));
     }
 }

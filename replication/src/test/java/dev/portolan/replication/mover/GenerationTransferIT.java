@@ -64,6 +64,7 @@ class GenerationTransferIT {
     @SuppressWarnings("TimeInStaticInitializer") // The certificates last ten years.
     private static final PeerAuthority AUTHORITY = PeerAuthority.create(Instant.now());
 
+    @SuppressWarnings("TimeInStaticInitializer") // The certificates last ten years.
     private static final PeerTls TLS = AUTHORITY.issue(SENDER, Instant.now()).tls();
 
     @TempDir Path root;
