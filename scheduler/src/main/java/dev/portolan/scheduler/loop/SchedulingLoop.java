@@ -131,7 +131,7 @@ public final class SchedulingLoop {
             case SchedulingInput.Changed changed -> changed.events().forEach(this::onEvent);
             case SchedulingInput.LeadershipChanged leadership -> {
                 term = leadership.term();
-                selector.schedulePolicyReport(now);
+                selector.onPolicyChanged();
                 quotaReporter.markDirty();
                 inFlight.clear();
                 workloads.pluginResponses().abandonCalls();

@@ -67,10 +67,6 @@ final class WorkloadSelector {
         unselectedReporter.clear();
     }
 
-    void schedulePolicyReport(Instant now) {
-        policyReporter.scheduleReport(now);
-    }
-
     void onPolicyChanged() {
         policyReporter.markDirty();
     }

@@ -249,8 +249,9 @@ public final class ClusterCache {
         return Optional.ofNullable(objects.get(key));
     }
 
-    public Collection<StoredObject> all() {
-        return objects.values();
+    public Stream<StoredObject> ofType(ResourceType type) {
+        return objects.tailMap(ResourceKey.of(type, "")).values().stream()
+                .takeWhile(object -> object.key().type().equals(type));
     }
 
     /** Returns the objects of a type in a namespace, sorted by name. */

@@ -1,23 +1,28 @@
 package dev.portolan.scheduler.loop.status;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
 import dev.portolan.scheduler.loop.step.SchedulingEffect;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Maintains the status of placement policies: the {@code Accepted} condition and the number of
@@ -29,23 +34,37 @@ public final class PolicyStatusReporter {
     static final String ACCEPTED = "Accepted";
 
     private final Map<ResourceKey, ResourceKey> policyByPlacement = new HashMap<>();
+    private final Multiset<ResourceKey> counts = HashMultiset.create();
     private Optional<Instant> nextReportAt = Optional.empty();
     private boolean dirty;
 
+    /** The policies of the next report, unless it covers all. */
+    private final Set<ResourceKey> outdated = new TreeSet<>();
+
+    private boolean reportsAll = true;
+
     /** Records the policy that now applies to a placement, or that none does. */
     public void recordMatch(ResourceKey placement, Optional<ResourceKey> policy, Instant now) {
-        policy.ifPresentOrElse(
-                key -> policyByPlacement.put(placement, key),
-                () -> policyByPlacement.remove(placement));
+        ResourceKey before =
+                policy.isPresent()
+                        ? policyByPlacement.put(placement, policy.get())
+                        : policyByPlacement.remove(placement);
+        if (before != null) {
+            counts.remove(before);
+            outdated.add(before);
+        }
+        policy.ifPresent(counts::add);
+        policy.ifPresent(outdated::add);
         scheduleReport(now);
     }
 
     /** Requests a report because a policy may have been added or changed. */
     public void markDirty() {
         dirty = true;
+        reportsAll = true;
     }
 
-    public void scheduleReport(Instant now) {
+    private void scheduleReport(Instant now) {
         if (nextReportAt.isEmpty()) {
             nextReportAt = Optional.of(now.plus(INTERVAL));
         }
@@ -64,19 +83,25 @@ public final class PolicyStatusReporter {
             return List.of();
         }
         nextReportAt = Optional.empty();
-        Map<ResourceKey, Integer> counts = new HashMap<>();
-        policyByPlacement.values().forEach(policy -> counts.merge(policy, 1, Integer::sum));
-        List<SchedulingEffect> effects = new ArrayList<>();
-        for (StoredObject object : cache.all()) {
-            if (ClusterCache.isPolicy(object.key().type())) {
-                statusUpdate(
-                                object,
-                                counts.getOrDefault(object.key(), 0),
-                                Optional.ofNullable(cache.parseErrors().get(object.key())),
-                                now)
-                        .ifPresent(effects::add);
-            }
+        if (reportsAll) {
+            Stream.of(ResourceType.CLUSTER_PLACEMENT_POLICIES, ResourceType.PLACEMENT_POLICIES)
+                    .flatMap(cache::ofType)
+                    .map(StoredObject::key)
+                    .forEach(outdated::add);
         }
+        List<SchedulingEffect> effects =
+                outdated.stream()
+                        .flatMap(key -> cache.get(key).stream())
+                        .flatMap(policy ->
+                                statusUpdate(
+                                        policy,
+                                        counts.count(policy.key()),
+                                        Optional.ofNullable(cache.parseErrors().get(policy.key())),
+                                        now)
+                                        .stream())
+                        .toList();
+        outdated.clear();
+        reportsAll = false;
         return effects;
     }
 
