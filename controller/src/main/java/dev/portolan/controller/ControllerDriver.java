@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 
@@ -30,8 +31,8 @@ import java.util.function.IntSupplier;
  * Runs one controller while this node leads. Each term, and each expired watch, starts a session
  * with a new reconciler and a full list, so no change is missed and a follower holds no state.
  *
- * <p>One thread lists and dispatches, and each reconciliation has a virtual thread. All delays run
- * on the monotonic clock.
+ * <p>One thread lists and keeps the timers, and each reconciliation has a virtual thread, started
+ * by whichever thread makes it due. All delays run on the monotonic clock.
  */
 final class ControllerDriver<K> {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerDriver.class);
@@ -41,6 +42,7 @@ final class ControllerDriver<K> {
     private final Controller<K> controller;
     private final ControllerRuntime.Ports ports;
     private final Thread dispatcher;
+    private final ThreadFactory workerThreads;
     private final Timer duration;
     private final Counter errors;
     private final long startNanos = System.nanoTime();
@@ -58,6 +60,7 @@ final class ControllerDriver<K> {
         this.controller = controller;
         this.ports = ports;
         queue = new ReconcileQueue<>(controller);
+        workerThreads = Thread.ofVirtual().name(controller.name() + "-worker").factory();
         dispatcher =
                 Thread.ofVirtual()
                         .name(controller.name())
@@ -168,8 +171,12 @@ final class ControllerDriver<K> {
         private final Term term;
         private final GuardedReconciler<K> reconciler;
 
-        /** Guarded by the driver. */
+        // Guarded by the driver.
+        private boolean listed;
         private boolean ended;
+
+        /** The time until which the dispatcher waits. */
+        private long wakeNanos;
 
         Session(Term term) {
             this.term = term;
@@ -211,7 +218,7 @@ final class ControllerDriver<K> {
         private void observe(WatchEvent event) {
             observingSinceNanos = OptionalLong.of(nowNanos());
             try {
-                reconciler.observe(event, this::enqueue);
+                reconciler.observe(event, this::add);
             } finally {
                 observingSinceNanos = OptionalLong.empty();
             }
@@ -219,20 +226,30 @@ final class ControllerDriver<K> {
 
         private void dispatch() throws InterruptedException {
             synchronized (ControllerDriver.this) {
+                listed = true;
                 while (!ended && isLeaderIn(term)) {
-                    long nowNanos = nowNanos();
-                    queue.pollOverdue(nowNanos).ifPresent(this::interrupt);
-                    Optional<K> next = queue.poll(nowNanos);
-                    if (next.isPresent()) {
+                    queue.pollOverdue(nowNanos()).ifPresent(this::interrupt);
+                    startDue();
+                    wakeNanos = queue.nextWakeNanos();
+                    TimeUnit.NANOSECONDS.timedWait(ControllerDriver.this, wakeNanos - nowNanos());
+                }
+            }
+        }
+
+        /** Starts the keys that may run, and wakes the dispatcher only for an earlier timer. */
+        private void startDue() {
+            synchronized (ControllerDriver.this) {
+                if (listed && !ended && isLeaderIn(term)) {
+                    for (Optional<K> next = queue.poll(nowNanos());
+                            next.isPresent();
+                            next = queue.poll(nowNanos())) {
                         K key = next.get();
-                        workers.put(
-                                key,
-                                Thread.ofVirtual()
-                                        .name(controller.name() + "-worker")
-                                        .start(() -> work(key)));
-                    } else {
-                        TimeUnit.NANOSECONDS.timedWait(
-                                ControllerDriver.this, queue.nextWakeNanos() - nowNanos);
+                        workers.put(key, workerThreads.newThread(() -> work(key)));
+                        Objects.requireNonNull(workers.get(key)).start();
+                    }
+                    if (queue.nextWakeNanos() < wakeNanos) {
+                        wakeNanos = 0;
+                        wake();
                     }
                 }
             }
@@ -258,16 +275,24 @@ final class ControllerDriver<K> {
                 synchronized (ControllerDriver.this) {
                     workers.remove(key);
                     queue.finish(key, ended ? ReconcileResult.DONE : result, nowNanos());
-                    wake();
+                    if (ended) {
+                        wake(); // The next session may wait for this key or its worker.
+                    } else {
+                        startDue();
+                    }
                 }
             }
         }
 
         private void enqueue(K key) {
+            add(key);
+            startDue();
+        }
+
+        private void add(K key) {
             synchronized (ControllerDriver.this) {
                 if (!ended) {
                     queue.add(key, nowNanos());
-                    wake();
                 }
             }
         }
@@ -275,6 +300,7 @@ final class ControllerDriver<K> {
         @Override
         public void onEvents(List<WatchEvent> events) {
             events.forEach(this::observe);
+            startDue();
         }
 
         @Override
