@@ -18,6 +18,7 @@ import dev.portolan.benchmarks.members.GrowthSuite;
 import dev.portolan.benchmarks.members.IdleMembersSuite;
 import dev.portolan.benchmarks.members.LostMemberSuite;
 import dev.portolan.benchmarks.members.MembersSuite;
+import dev.portolan.benchmarks.members.ProtectedIdleSuite;
 import dev.portolan.benchmarks.members.RealMembersSuite;
 import dev.portolan.benchmarks.placement.PlacementSuite;
 import dev.portolan.benchmarks.volumes.VolumesSuite;
@@ -62,6 +63,7 @@ public final class BenchCommand implements Callable<Integer> {
                     new AutoscalerSuite(),
                     new LostMemberSuite(),
                     new IdleMembersSuite(),
+                    new ProtectedIdleSuite(),
                     new DaemonMemorySuite(),
                     new GrowthSuite(),
                     new RealMembersSuite(),

@@ -7,6 +7,7 @@ import dev.portolan.members.agent.AgentTiming;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.net.Pem;
+import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceType;
@@ -158,7 +159,13 @@ final class SimulatedMembers implements AutoCloseable {
                 LOCATION,
                 List.of("eu-central-1a"),
                 List.of(SimulatedMemberSpec.NodeGroup.of("m6i.4xlarge", 10, 16, 64)),
-                List.of());
+                List.of(
+                        new SimulatedMemberSpec.StorageClassSpec(
+                                "gp3",
+                                "ebs.csi.aws.com",
+                                /* isDefault= */ true,
+                                /* retain= */ false,
+                                Bytes.ofGibi(2048))));
     }
 
     private static void renewLease(SimulatedCluster member) {

@@ -23,7 +23,7 @@ import java.util.Optional;
  * An adapter that runs the real volume agent inside a simulated cluster. The agent fences writes to
  * the cluster's volumes and replicates their snapshots.
  */
-final class VolumeAgentProgram implements MemberProgram {
+public final class VolumeAgentProgram implements MemberProgram {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final Path dataDirectory;
@@ -44,7 +44,7 @@ final class VolumeAgentProgram implements MemberProgram {
      * @param dataDirectory the directory for the agent's fencing tokens and volume snapshots; it
      *     survives a simulated power failure
      */
-    VolumeAgentProgram(Path dataDirectory, VolumeAgentOptions options, InstantSource clock) {
+    public VolumeAgentProgram(Path dataDirectory, VolumeAgentOptions options, InstantSource clock) {
         this.dataDirectory = dataDirectory;
         this.options = options;
         this.clock = clock;
