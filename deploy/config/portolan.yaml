@@ -63,9 +63,9 @@ inventory:                          # see docs/guides/cluster-inventory.md
   namespace: portolan-system        # holds a ClusterProfile for each member
   clusterSet: portolan              # the members' ClusterProperty clusterset.k8s.io
   accessProvider: secretreader      # the credential plugin that readers of a profile use
-storage:                            # storage limits for API clients; raise them together with the heap (docs/reference/limits.md)
+storage:                            # storage limits for API clients; see docs/reference/limits.md
   namespace: {objects: 10000, megabytes: 32}
-  total: {objects: 100000, megabytes: 192}
+  # total: {objects: 100000, megabytes: 192}   # by default, this much for each GiB of heap
 volumes:
   drift: 1s                         # maximum clock drift between two machines during one lease
 telemetry:

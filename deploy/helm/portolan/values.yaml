@@ -58,7 +58,7 @@ settings: {}
 extraVolumes: []
 extraVolumeMounts: []
 
-# The heap gets 60% of the memory limit. The default storage limits need a heap of 1 GiB.
+# The heap gets 60% of the memory limit. The default storage limits grow with the heap.
 resources:
   requests: {cpu: 250m, memory: 1Gi}
   limits: {memory: 2Gi}

@@ -83,12 +83,12 @@ public record ApiServerOptions(
 
     /** Returns a copy that also routes paths starting with {@code prefix} to the handler. */
     public ApiServerOptions withRoute(String prefix, NonResourceRoute.Handler handler) {
-        return withRoutes(List.of(new NonResourceRoute(prefix, false, handler)));
+        return withAddedRoutes(List.of(new NonResourceRoute(prefix, false, handler)));
     }
 
-    public ApiServerOptions withRoutes(List<NonResourceRoute> added) {
+    public ApiServerOptions withAddedRoutes(List<NonResourceRoute> added) {
         List<NonResourceRoute> newRoutes = new ArrayList<>(routes);
         newRoutes.addAll(added);
-        return with().routes(newRoutes).build();
+        return withRoutes(newRoutes);
     }
 }

@@ -106,7 +106,7 @@ public final class SimulatedCluster implements AutoCloseable {
                                         Map.of(
                                                 adminToken,
                                                 UserIdentity.administrator("portolan-admin"))))
-                        .withRoutes(metrics.routes())
+                        .withAddedRoutes(metrics.routes())
                         .withGarbageCollection();
         BootstrapObjects.of(spec, options.kubernetesVersion(), clock.instant())
                 .forEach(store::write);

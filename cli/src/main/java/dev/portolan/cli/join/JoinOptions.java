@@ -122,7 +122,7 @@ public final class JoinOptions {
             names = "--rotate-volume-key",
             description =
                     "Restarts the volume agents with a new key, which stops no pod, and then"
-                        + " revokes the member's earlier certificates.")
+                            + " revokes the member's earlier certificates.")
     boolean rotateVolumeKey;
 
     @Option(

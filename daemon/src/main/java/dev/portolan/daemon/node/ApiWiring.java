@@ -126,8 +126,8 @@ final class ApiWiring {
                         .withInterceptor(startFederatedView())
                         .withTranslations(KubeFedAdmission::new)
                         .withLivenessCheck(core.telemetry().controllerPorts().liveness()::failure)
-                        .withRoutes(PlacementJsonRoutes.of(placements))
-                        .withRoutes(
+                        .withAddedRoutes(PlacementJsonRoutes.of(placements))
+                        .withAddedRoutes(
                                 List.of(
                                         diffRoute(),
                                         DnsLookupRoute.of(

@@ -55,7 +55,7 @@ final class ApiOnlyMember implements AutoCloseable {
                                 new BearerTokens(
                                         Map.of(TOKEN, UserIdentity.administrator("portolan"))));
         options =
-                options.withRoutes(List.of(routes))
+                options.withAddedRoutes(List.of(routes))
                         .withRoute(
                                 "/api/v1/namespaces/portolan-system/serviceaccounts/portolan/token",
                                 _ ->

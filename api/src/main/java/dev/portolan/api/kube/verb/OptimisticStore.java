@@ -70,7 +70,8 @@ final class OptimisticStore {
      * concurrently.
      */
     Optional<StoredObject> tryRemove(StoredObject old) {
-        RequestCost.chargeWrite(() -> 0);
+        // No content enters the log, but the watchers on every node read the last state.
+        RequestCost.chargeWrite(() -> old.content().weight() / 4);
         return tryWrite(Write.delete(old.key(), old.revision()));
     }
 
