@@ -313,6 +313,23 @@ final class SchedulingLoopTest {
     }
 
     @Test
+    void aPolicyStatusThatWasLostIsWrittenAgain() {
+        harness.with(aCluster("fra")).with(selectAllPolicy()).advanceTime(SETTLE_TIME);
+        Document before = harness.stored("PlacementPolicy", "all").orElseThrow().content();
+        harness.apply(deployment("web", 1, "100m")).advanceTime(Duration.ofMillis(1_500));
+
+        harness.apply(before).advanceTime(SETTLE_TIME);
+
+        assertThat(
+                        harness.stored("PlacementPolicy", "all")
+                                .orElseThrow()
+                                .content()
+                                .at("status", "selected")
+                                .asInt())
+                .isEqualTo(1);
+    }
+
+    @Test
     void policyStatusReportsValidationError() {
         Document broken =
                 selectAllPolicy()

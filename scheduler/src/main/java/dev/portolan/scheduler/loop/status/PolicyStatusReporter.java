@@ -89,7 +89,7 @@ public final class PolicyStatusReporter {
                     .map(StoredObject::key)
                     .forEach(outdated::add);
         }
-        List<SchedulingEffect> effects =
+        List<SchedulingEffect.WriteStatus> effects =
                 outdated.stream()
                         .flatMap(key -> cache.get(key).stream())
                         .flatMap(policy ->
@@ -102,7 +102,12 @@ public final class PolicyStatusReporter {
                         .toList();
         outdated.clear();
         reportsAll = false;
-        return effects;
+        // A write may conflict or fail, so its policy is checked again.
+        effects.forEach(write -> {
+            outdated.add(write.key());
+            scheduleReport(now);
+        });
+        return List.copyOf(effects);
     }
 
     /** Malformed conditions count as absent, and so are overwritten. */
@@ -117,7 +122,7 @@ public final class PolicyStatusReporter {
         }
     }
 
-    private static Optional<SchedulingEffect> statusUpdate(
+    private static Optional<SchedulingEffect.WriteStatus> statusUpdate(
             StoredObject policy, int selectedCount, Optional<String> parseError, Instant now) {
         List<Condition> before = conditions(policy);
         Condition accepted =
