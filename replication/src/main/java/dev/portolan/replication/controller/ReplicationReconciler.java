@@ -3,6 +3,7 @@ package dev.portolan.replication.controller;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication.Status;
+import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationOptions;
 import dev.portolan.replication.operation.OperationDecider;
 import dev.portolan.replication.operation.OperationUpdate;
@@ -140,11 +141,28 @@ public final class ReplicationReconciler {
         return before.phase().equals(ProtectionPhase.Protected.name())
                 && !ProtectionStatusBuilder.missesRpo(before)
                 && view.operations().isEmpty()
+                && view.groups().stream().noneMatch(ReplicationReconciler::lagsBehindReplica)
                 && result.effects().stream()
                         .allMatch(effect ->
                                 effect instanceof ReplicationEffect.UpdateStatus(Status after)
                                         && !new ProtectionStatusChange(before, after)
                                                 .isSignificant());
+    }
+
+    /**
+     * Detects a stalled watch of the primary, which would hide its requests for a vote. One
+     * generation is a normal delay.
+     */
+    private static boolean lagsBehindReplica(GroupView group) {
+        return group.primaryStatus()
+                .filter(primary ->
+                        group.volumeGroups().values().stream()
+                                .map(VolumeGroup::status)
+                                .anyMatch(other ->
+                                        other.generationEpoch().equals(primary.generationEpoch())
+                                                && other.generation().value()
+                                                        > primary.generation().value() + 1))
+                .isPresent();
     }
 
     /**

@@ -107,22 +107,27 @@ final class VolumeGroupFetcher {
         var responses = new Responses(new HashSet<>(), new HashMap<>());
         Map<ClusterName, Request> unfinished = new HashMap<>();
         boolean voteRequested = false;
+        long maxWaitNanos = timeoutNanos;
         for (ClusterName member :
                 queried.stream()
                         .sorted(Comparator.comparing(name -> !primary.equals(Optional.of(name))))
                         .toList()) {
             Request request = Objects.requireNonNull(requests.get(member));
             long deadline = request.startNanos() + timeoutNanos;
-            long patience =
-                    Math.min(
-                            deadline - startNanos,
-                            voteRequested ? timeoutNanos / 10 : timeoutNanos);
+            long patience = Math.min(deadline - startNanos, maxWaitNanos);
             if (await(group, member, request, startNanos + patience, responses)) {
                 VolumeGroup object = responses.volumeGroups().get(member);
-                voteRequested |=
-                        primary.equals(Optional.of(member))
-                                && object != null
-                                && object.status().lease().request() != 0;
+                if (primary.equals(Optional.of(member))
+                        && object != null
+                        && object.status().lease().request() != 0) {
+                    voteRequested = true;
+                    // In a first round nothing stands in for a slow member, so it gets longer
+                    // unless a vote waits.
+                    boolean mayWait =
+                            previous.isEmpty()
+                                    && object.status().lease().request() == object.spec().renewed();
+                    maxWaitNanos = timeoutNanos / (mayWait ? 3 : 10);
+                }
             } else if (deadline - System.nanoTime() > 0) {
                 unfinished.put(member, request);
                 previous.ifPresent(round -> copy(member, round.responses(), responses));

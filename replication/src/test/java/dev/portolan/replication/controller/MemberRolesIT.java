@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,16 +31,17 @@ import java.util.stream.Stream;
 class MemberRolesIT {
     @TempDir Path root;
 
-    @Test
-    void aStalledWatchCausesReadsAndNoFalseAlarm() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"fra", "lon"})
+    void aStalledWatchCausesReadsAndNoFalseAlarm(String member) throws Exception {
         try (var federation = new ReplicationTestbed(root, "fra", "lon")) {
             protect(federation);
             awaitSnapshots(federation, 2);
 
-            federation.member("lon").stallWatch();
-            federation.member("lon").reads().set(0);
+            federation.member(member).stallWatch();
+            federation.member(member).reads().set(0);
 
-            await().until(() -> federation.member("lon").reads().get() >= 5);
+            await().until(() -> federation.member(member).reads().get() >= 5);
             awaitSnapshots(federation, 1);
             assertThat(federation.status().phase()).isEqualTo("Protected");
             assertThat(federation.events()).noneMatch(event -> event.startsWith("Degraded"));
