@@ -6,7 +6,6 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.volume.VolumeDrill;
 
 import java.util.List;
 import java.util.Map;
@@ -23,7 +22,10 @@ import java.util.function.Predicate;
 public interface MemberPort {
     /** The types that are watched for the users of this port. They are never propagated. */
     List<ResourceType> WATCHED_TYPES =
-            List.of(ResourceType.VOLUME_GROUPS, ResourceType.RETAINED_COPIES, VolumeDrill.TYPE);
+            List.of(
+                    ResourceType.VOLUME_GROUPS,
+                    ResourceType.RETAINED_COPIES,
+                    ResourceType.VOLUME_DRILLS);
 
     Optional<Document> get(ClusterName member, ResourceKey key);
 

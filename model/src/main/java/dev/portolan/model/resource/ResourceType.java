@@ -92,6 +92,8 @@ public record ResourceType(String group, String plural) implements Comparable<Re
             new ResourceType(PORTOLAN_GROUP, "replicationpolicies");
     public static final ResourceType PROTECTED_APPLICATIONS =
             new ResourceType(PORTOLAN_GROUP, "protectedapplications");
+    public static final ResourceType VOLUME_DRILLS =
+            new ResourceType(PORTOLAN_GROUP, "volumedrills");
     public static final ResourceType RETAINED_COPIES =
             new ResourceType(PORTOLAN_GROUP, "retainedcopies");
     public static final ResourceType RECOVERY_OPERATIONS =

@@ -18,8 +18,6 @@ import java.util.Optional;
  */
 public record VolumeDrill(Namespace namespace, String name, Spec spec, Status status) {
     public static final String KIND = "VolumeDrill";
-    public static final ResourceType TYPE =
-            new ResourceType(ResourceType.PORTOLAN_GROUP, "volumedrills");
 
     /** The kind as {@code MemberCluster.status.apis} lists it. */
     public static final String API = ResourceType.PORTOLAN_GROUP + "/v1alpha1/" + KIND;

@@ -217,7 +217,7 @@ final class DrillRunner implements Reconciler<ResourceKey> {
         String name = DrillManifests.nameOf(drill);
         Map<String, String> labels = Map.of(VolumeDrill.LABEL, name);
         Optional<Document> owner =
-                members.get(member, new ResourceKey(VolumeDrill.TYPE, namespace, name));
+                members.get(member, new ResourceKey(ResourceType.VOLUME_DRILLS, namespace, name));
         return new DrillObjects(
                 owner,
                 members.list(member, DrillObjects.NETWORK_POLICIES, namespace, Map.of()),

@@ -92,9 +92,10 @@ final class DrillSweeper implements Reconciler<ResourceKey> {
         MemberCluster cluster = MemberCluster.read(stored.get().content());
         List<Document> drills =
                 cluster.lacksApi(VolumeDrill.API)
-                                || !members.mayHave(member, VolumeDrill.TYPE, _ -> true)
+                                || !members.mayHave(member, ResourceType.VOLUME_DRILLS, _ -> true)
                         ? List.of()
-                        : members.list(member, VolumeDrill.TYPE, Namespace.NONE, Map.of());
+                        : members.list(
+                                member, ResourceType.VOLUME_DRILLS, Namespace.NONE, Map.of());
         drills.stream()
                 .filter(drill -> !isRunning(drill, member))
                 .forEach(drill -> remove(drill, member));
@@ -132,7 +133,7 @@ final class DrillSweeper implements Reconciler<ResourceKey> {
         if (pods.isEmpty()) {
             members.delete(
                     member,
-                    new ResourceKey(VolumeDrill.TYPE, drill.namespace(), drill.name()),
+                    new ResourceKey(ResourceType.VOLUME_DRILLS, drill.namespace(), drill.name()),
                     term);
             LOG.info(
                     "event=drill-removed member={} drill={}/{}",

@@ -7,6 +7,7 @@ import dev.portolan.members.informer.ObjectCache;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.VolumeDrill;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.agent.DrillRestorer;
@@ -17,7 +18,7 @@ import java.util.Optional;
 /** The volume agent's client for the VolumeDrills of its member. Thread-safe. */
 public final class KubernetesDrillApi implements DrillRestorer.Api, AutoCloseable {
     private static final ApiCatalog.Resource DRILLS =
-            new ApiCatalog.Resource(VolumeDrill.TYPE, "v1alpha1", VolumeDrill.KIND, true);
+            new ApiCatalog.Resource(ResourceType.VOLUME_DRILLS, "v1alpha1", VolumeDrill.KIND, true);
 
     private final MemberApi api;
     private final ObjectCache drills;

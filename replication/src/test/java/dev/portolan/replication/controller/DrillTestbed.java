@@ -221,7 +221,7 @@ final class DrillTestbed implements MemberPort, AutoCloseable {
         ResourceType type =
                 switch (object.kind()) {
                     case "VolumeGroup" -> ResourceType.VOLUME_GROUPS;
-                    case "VolumeDrill" -> VolumeDrill.TYPE;
+                    case "VolumeDrill" -> ResourceType.VOLUME_DRILLS;
                     case "NetworkPolicy" -> DrillObjects.NETWORK_POLICIES;
                     default -> new ResourceType("", object.kind().toLowerCase(Locale.ROOT) + "s");
                 };
