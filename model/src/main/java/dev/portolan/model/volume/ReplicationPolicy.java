@@ -94,7 +94,7 @@ public record ReplicationPolicy(String name, Spec spec) {
         }
 
         @Override
-public Spec withCsiAddons(Optional<CsiAddons> newCsiAddons) {
+        public Spec withCsiAddons(Optional<CsiAddons> newCsiAddons) {
             return with().enforceRpo(enforceRpo && newCsiAddons.isEmpty())
                     .replicas(newCsiAddons.isPresent() ? 1 : replicas)
                     .csiAddons(newCsiAddons)
