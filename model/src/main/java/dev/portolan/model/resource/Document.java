@@ -253,6 +253,18 @@ public abstract sealed class Document permits TreeDocument, PackedDocument {
         return equals(other) || root().equals(Document::compare, other.root());
     }
 
+    /** Returns true if the documents differ at most in their {@code status}. */
+    public boolean equalsIgnoringStatus(Document other) {
+        return equals(other) || fieldsWithoutStatus().equals(other.fieldsWithoutStatus());
+    }
+
+    private Map<String, JsonNode> fieldsWithoutStatus() {
+        Map<String, JsonNode> fields = new LinkedHashMap<>();
+        root().forEachEntry(fields::put);
+        fields.remove("status");
+        return fields;
+    }
+
     /** Returns the JSON of {@link #toBytes()} as a string. */
     public String toJson() {
         return new String(toBytes(), StandardCharsets.UTF_8);

@@ -1,6 +1,5 @@
 package dev.portolan.propagation.apply;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.members.FederationUid;
@@ -165,14 +164,7 @@ public record DesiredObject(
         return !JobOutcome.appliesTo(key().type())
                 && template.created().equals(theirs.created())
                 && other.equals(withTemplate(theirs))
-                && withoutStatus(template).equals(withoutStatus(theirs));
-    }
-
-    private static Map<String, JsonNode> withoutStatus(StoredObject object) {
-        Map<String, JsonNode> fields = new HashMap<>();
-        object.content().node().forEachEntry(fields::put);
-        fields.remove("status");
-        return fields;
+                && template.content().equalsIgnoringStatus(theirs.content());
     }
 
     /** Returns true if the copy was made from an earlier template of the same name. */

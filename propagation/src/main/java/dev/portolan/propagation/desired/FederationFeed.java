@@ -11,6 +11,7 @@ import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.propagation.apply.ControlSettings;
 import dev.portolan.propagation.apply.KeptDeletions;
 
 import java.util.Optional;
@@ -85,7 +86,7 @@ public final class FederationFeed {
         @Override
         public synchronized void observe(WatchEvent event, Consumer<ResourceKey> enqueue) {
             ResourceKey key = event.object().key();
-            if (FederationSnapshot.includes(key.type())) {
+            if (FederationSnapshot.includes(key.type()) && !isPolicyStatus(event)) {
                 objects =
                         event.type() == WatchEvent.Type.DELETED
                                 ? objects.without(key)
@@ -93,6 +94,19 @@ public final class FederationFeed {
                 enqueue.accept(ALL);
                 deletions.onStoreEvent(event, objects::find);
             }
+        }
+
+        /**
+         * A policy's status counts its workloads, so it changes with each new one. Propagation does
+         * not read it, and would derive all of them again.
+         */
+        private static boolean isPolicyStatus(WatchEvent event) {
+            return event.type() == WatchEvent.Type.MODIFIED
+                    && ControlSettings.isPolicy(event.object().key())
+                    && event.previous()
+                            .map(StoredObject::content)
+                            .filter(event.object().content()::equalsIgnoringStatus)
+                            .isPresent();
         }
 
         @Override

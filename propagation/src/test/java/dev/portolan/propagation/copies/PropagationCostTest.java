@@ -20,6 +20,7 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.propagation.apply.KeptDeletions;
+import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.ModelMember;
 
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 
 /** Counts the work for one change among Deployments that share a namespace and a ConfigMap. */
 class PropagationCostTest {
@@ -39,6 +41,37 @@ class PropagationCostTest {
         assertThat(workForOneChangeAmong(60))
                 .isEqualTo(workForOneChangeAmong(2))
                 .contains("copies");
+    }
+
+    @Test
+    void aPolicysStatusDerivesNothingAgainButItsSpecDoes() {
+        try (var store = new InMemoryStore()) {
+            ResourceKey key = ResourceKey.of(ResourceType.CLUSTER_PLACEMENT_POLICIES, "all");
+            Document policy =
+                    json(
+                            "{'metadata': {'name': 'all'}, 'spec': {'resourceSelectors':"
+                                    + " [{'apiVersion': 'apps/v1', 'kind': 'Deployment'}]}}");
+            create(store, key.type(), policy);
+            ModelFederation federation = lead(store, new ModelMember(FRA));
+            FederationSnapshot before = federation.snapshot();
+
+            var _ =
+                    store.write(
+                            new Write.Update(
+                                    key,
+                                    policy.edit(
+                                            root -> root.putObject("status").put("selected", 2)),
+                                    Optional.empty()));
+            federation.advance(Duration.ZERO);
+            assertThat(federation.snapshot()).isSameAs(before);
+
+            Document edited = policy.edit(root -> root.withObject("/spec").put("priority", 2));
+            var _ = store.write(new Write.Update(key, edited, Optional.empty()));
+            federation.advance(Duration.ZERO);
+            assertThat(federation.snapshot().objects().find(key))
+                    .map(StoredObject::content)
+                    .contains(edited);
+        }
     }
 
     private static Multiset<String> workForOneChangeAmong(int deployments) {
@@ -106,7 +139,7 @@ class PropagationCostTest {
         return federation;
     }
 
-    private static void create(ResourceStore store, ResourceType type, Document content) {
+    static void create(ResourceStore store, ResourceType type, Document content) {
         var _ =
                 store.write(
                         Write.create(

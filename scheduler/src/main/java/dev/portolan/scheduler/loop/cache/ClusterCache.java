@@ -123,7 +123,14 @@ public final class ClusterCache {
 
     public void put(StoredObject object) {
         Optional<Record> before = indexedRule(object.key());
+        PlacementPolicy policy = policies.get(object.key());
+        PolicyMatcher builtMatcher = matcher;
         replace(object);
+        if (policy != null && policy.equals(policies.get(object.key()))) {
+            // A policy's status changes with each new workload, and a new matcher sorts all
+            // policies.
+            matcher = builtMatcher;
+        }
         if (!before.equals(indexedRule(object.key()))) {
             changes.invalidateNamespace(object.key().namespace());
         }
