@@ -201,7 +201,17 @@ public final class ApplyStateMachine {
         return state.afterWrite(
                 Optional.empty(),
                 baseline,
-                Optional.of(new RecentWrite(live, replaced, now.plus(MAX_WATCH_LAG))));
+                Optional.of(
+                        new RecentWrite(
+                                live.map(ApplyStateMachine::asCached),
+                                replaced,
+                                now.plus(MAX_WATCH_LAG))));
+    }
+
+    /** A backlog keeps thousands of responses, and a whole tree takes over ten times the memory. */
+    private static Document asCached(Document response) {
+        return response.edit(root -> root.withObjectProperty("metadata").remove("managedFields"))
+                .pack();
     }
 
     private Duration backoff(int attempts) {
