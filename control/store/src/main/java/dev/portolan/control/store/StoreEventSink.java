@@ -19,6 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -49,6 +50,11 @@ public final class StoreEventSink implements EventSink, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoreEventSink.class);
     private static final int QUEUE_CAPACITY = 8_192;
     private static final int BATCH_SIZE = 128;
+
+    /**
+     * The time in which the next batch fills. Each batch costs an fsync and a scan of all events.
+     */
+    private static final Duration BATCH_INTERVAL = Duration.ofMillis(250);
 
     /** Clients create events too, and deleting all of them at once could exceed a log entry. */
     private static final int MAX_DELETES = 4 * BATCH_SIZE;
@@ -115,6 +121,9 @@ public final class StoreEventSink implements EventSink, AutoCloseable {
                 queue.drainTo(batch, BATCH_SIZE - 1);
                 write(batch);
                 batch.clear();
+                if (queue.size() < BATCH_SIZE) {
+                    Thread.sleep(BATCH_INTERVAL);
+                }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
