@@ -2,17 +2,21 @@ package dev.portolan.propagation.report;
 
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.PodRefusal;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore.Subscription;
 import dev.portolan.model.resource.Write;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.LeaderContext;
+import dev.portolan.propagation.observe.MemberView;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -45,10 +49,13 @@ public record TemplateStatusReporter(LeaderContext leader) implements Reconciler
 
     private ReconcileResult reconcile(ResourceKey key, FederationSnapshot snapshot) {
         Instant now = leader.clock().instant();
+        Map<ClusterName, MemberView> views = leader.reportedViews().all();
+        Optional<Duration> delay = FirstStatusRule.delay(key, snapshot, views, now);
+        if (delay.isPresent()) {
+            return ReconcileResult.after(delay.get());
+        }
         List<Write> writes =
-                new TemplateStatusPlanner(
-                                snapshot, leader.reportedViews().all(), leader.federation(), now)
-                        .plan(key);
+                new TemplateStatusPlanner(snapshot, views, leader.federation(), now).plan(key);
         if (writes.stream().anyMatch(write -> leader.isOutdated(snapshot, write.key()))) {
             return ReconcileResult.DONE;
         }

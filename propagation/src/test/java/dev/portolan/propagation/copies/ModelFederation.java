@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 
 import dev.portolan.controller.Controller;
@@ -45,8 +46,10 @@ import dev.portolan.propagation.rollout.RolloutController;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -63,6 +66,9 @@ final class ModelFederation implements CopyWriter {
 
     /** Whether a member's watch shows a write only at the next {@link #advance}. */
     boolean watchesLag;
+
+    /** The members whose changes {@link #advance} does not observe. */
+    final Set<ClusterName> stalledWatches = new HashSet<>();
 
     private final Map<ClusterName, ModelMember> members;
     private final VirtualTimeDriver driver;
@@ -170,7 +176,9 @@ final class ModelFederation implements CopyWriter {
         Map<ClusterName, MemberView> before;
         do {
             before = leader.views().all();
-            members.values().forEach(member -> member.observe(snapshot(), leader.views()));
+            Maps.filterKeys(members, name -> !stalledWatches.contains(name))
+                    .values()
+                    .forEach(member -> member.observe(snapshot(), leader.views()));
             driver.advance(Duration.ofMillis(300));
         } while (!before.equals(leader.views().all()));
     }
