@@ -6,10 +6,13 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.flush.FlushConsolidationHandler;
+import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.impl.HttpServerConnection;
+
+import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.concurrent.Future;
@@ -45,6 +48,9 @@ public final class ClientConnection {
     private int idleChecks = MAX_IDLE_CHECKS;
     private boolean authenticated;
 
+    /** The account of the latest request. Owned by the event loop. */
+    private @Nullable UserFlowAccount account;
+
     ClientConnection(ConnectionLimits limits, Channel channel, String address) {
         this.limits = limits;
         this.channel = channel;
@@ -73,6 +79,37 @@ public final class ClientConnection {
                             checks.cancel(false);
                             limits.removeAnonymous(this);
                         });
+        ChannelHandlerContext context = channel.pipeline().context(SslHandler.class);
+        if (context != null && context.handler() instanceof SslHandler tls) {
+            var _ =
+                    tls.handshakeFuture()
+                            .addListener(handshake -> {
+                                // HTTP/1.1 has one request at a time.
+                                if (handshake.isSuccess()
+                                        && ApplicationProtocolNames.HTTP_2.equals(
+                                                tls.applicationProtocol())) {
+                                    channel.pipeline()
+                                            .addAfter(
+                                                    context.name(),
+                                                    null,
+                                                    new ReadPacer(() ->
+                                                            account == null
+                                                                    ? 0
+                                                                    : account.readDelayNanos()));
+                                }
+                            });
+        }
+    }
+
+    /**
+     * Reads this connection slowly while the user of a request has a backlog. Call this on the
+     * event loop.
+     */
+    public void paceLike(RequestPermit permit) {
+        if (channel.pipeline().get(ReadPacer.class) != null) {
+            account = permit.account();
+            account.recordPacedRequest();
+        }
     }
 
     /** Returns the client's IP address. */

@@ -52,6 +52,10 @@ public final class RequestPermit implements AutoCloseable {
         account.charge(cpuNanos - freeNanos);
     }
 
+    UserFlowAccount account() {
+        return account;
+    }
+
     ReentrantLock largeObjectLock() {
         return account.largeObjectLock;
     }

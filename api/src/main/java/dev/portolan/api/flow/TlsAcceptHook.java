@@ -12,6 +12,9 @@ import io.vertx.core.spi.tls.DefaultSslContextFactory;
 import io.vertx.core.spi.tls.SslContextFactory;
 
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import javax.net.ssl.SSLEngine;
@@ -44,6 +47,20 @@ final class TlsAcceptHook extends JdkSSLEngineOptions {
     }
 
     private final class HookedContext extends DelegatingSslContext {
+        /**
+         * Computes the keys and signatures of handshakes, which take milliseconds each, so that new
+         * connections do not stall the established ones. Its one thread ends when it is idle.
+         */
+        private final Executor handshakes =
+                new ThreadPoolExecutor(
+                        0,
+                        1,
+                        10,
+                        TimeUnit.SECONDS,
+                        new LinkedBlockingQueue<>(ConnectionLimits.MAX_ANONYMOUS),
+                        Thread.ofPlatform().daemon().name("tls-handshakes").factory(),
+                        new ThreadPoolExecutor.CallerRunsPolicy());
+
         HookedContext(SslContext context) {
             super(context);
         }
@@ -54,7 +71,7 @@ final class TlsAcceptHook extends JdkSSLEngineOptions {
         @Override
         protected SslHandler newHandler(
                 ByteBufAllocator allocator, boolean startTls, Executor executor) {
-            return handler(newEngine(allocator), executor);
+            return handler(newEngine(allocator));
         }
 
         @Override
@@ -64,11 +81,11 @@ final class TlsAcceptHook extends JdkSSLEngineOptions {
                 int port,
                 boolean startTls,
                 Executor executor) {
-            return handler(newEngine(allocator, host, port), executor);
+            return handler(newEngine(allocator, host, port));
         }
 
-        private SslHandler handler(SSLEngine engine, Executor executor) {
-            return new SslHandler(engine, executor) {
+        private SslHandler handler(SSLEngine engine) {
+            return new SslHandler(engine, handshakes) {
                 @Override
                 public void handlerAdded(ChannelHandlerContext context) throws Exception {
                     super.handlerAdded(context);

@@ -29,6 +29,13 @@ final class UserFlowAccount {
     /** An anonymous address has seats of its own, so that it takes none from users. */
     private static final int ANONYMOUS_SEATS = 4;
 
+    private static final int BACKLOG_PER_SEAT = 4;
+
+    /** The time between the requests that are read from a user with a backlog. */
+    private static final long BACKLOG_INTERVAL_NANOS = Duration.ofMillis(3).toNanos();
+
+    private static final long MAX_READ_DELAY_NANOS = Duration.ofMillis(20).toNanos();
+
     private static final long MAX_REQUESTS = 2048;
     private static final long MAX_POD_STREAMS = 64;
     private static final long MAX_BODY_BYTES = 16 << 20;
@@ -102,6 +109,9 @@ final class UserFlowAccount {
     private final String name;
     private final Contention contention;
 
+    /** Written under the lock of this. */
+    private volatile long nextReadAtNanos = System.nanoTime();
+
     // guarded by this
     private final CpuBudget cpuBudget;
     private final CpuBudget peakCpu;
@@ -133,6 +143,31 @@ final class UserFlowAccount {
         if (kind != Kind.ANONYMOUS) {
             contention.recordRequest(name);
         }
+    }
+
+    /** Counts a request on a connection with a {@link ReadPacer}. */
+    synchronized void recordPacedRequest() {
+        if (hasBacklog()) {
+            long now = System.nanoTime();
+            nextReadAtNanos = now + Math.max(0, nextReadAtNanos - now) + BACKLOG_INTERVAL_NANOS;
+        }
+    }
+
+    /**
+     * Returns the time for which the user's connections should pause before they ask again, or
+     * zero.
+     */
+    long readDelayNanos() {
+        long delayNanos = nextReadAtNanos - System.nanoTime();
+        return delayNanos > 0 && hasBacklog() ? Math.min(delayNanos, MAX_READ_DELAY_NANOS) : 0;
+    }
+
+    /**
+     * With so many requests open, a further one could only wait, so reading it later wastes
+     * nothing.
+     */
+    private boolean hasBacklog() {
+        return requests.exceeds((long) BACKLOG_PER_SEAT * contention.maxSeats()) && isRationed();
     }
 
     private boolean isRationed() {

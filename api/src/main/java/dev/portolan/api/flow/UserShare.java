@@ -45,8 +45,12 @@ final class UserShare {
         total.addAndGet(amount);
     }
 
+    boolean exceeds(long amount) {
+        return used.get() > amount;
+    }
+
     boolean isOverHalf() {
-        return used.get() > limit / 2;
+        return exceeds(limit / 2);
     }
 
     boolean isUnused() {

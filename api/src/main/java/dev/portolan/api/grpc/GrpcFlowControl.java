@@ -49,6 +49,7 @@ final class GrpcFlowControl {
             return;
         }
         RequestPermit permit = opened.get();
+        connection.paceLike(permit);
         request.response()
                 .closeHandler(_ -> {
                     GrpcCallAudit.complete(request.response(), audit);

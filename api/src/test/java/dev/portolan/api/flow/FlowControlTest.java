@@ -64,6 +64,19 @@ class FlowControlTest {
     }
 
     @Test
+    void pacesTheConnectionsOfAUserOnlyWhileItsBacklogLasts() {
+        var account = competingAccount(UserLimits.DEFAULT);
+        account.requests.add(100_000);
+        for (int i = 0; i < 100_000; i++) {
+            account.recordPacedRequest();
+        }
+        assertThat(account.readDelayNanos()).isPositive();
+
+        account.requests.add(-99_999);
+        assertThat(account.readDelayNanos()).isZero();
+    }
+
+    @Test
     void chargesForOpeningWatches() {
         flow = withBurst(Duration.ofMillis(5));
 

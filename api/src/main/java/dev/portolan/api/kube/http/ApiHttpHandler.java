@@ -98,6 +98,7 @@ public final class ApiHttpHandler implements AutoCloseable {
             connection.abort();
             return;
         }
+        connection.paceLike(permit.get());
         RequestAudit audit = auditLog.begin(request, authentication);
         var exchange =
                 new ApiExchange(
