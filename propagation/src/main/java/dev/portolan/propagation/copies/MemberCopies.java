@@ -10,6 +10,8 @@ import com.google.common.collect.Sets;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoredObject;
 import dev.portolan.propagation.apply.CopyState;
 import dev.portolan.propagation.apply.DependencyHold;
 import dev.portolan.propagation.apply.MemberReplicaCounts;
@@ -18,9 +20,11 @@ import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.MemberView;
 import dev.portolan.propagation.observe.ViewChange;
 
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -117,8 +121,26 @@ final class MemberCopies {
             unplanned = AffectedCopies.all(snapshot, view);
             unplanned.addAll(states.keySet());
             unplanned.addAll(order.pending());
-            order.onChanged(unplanned);
+            order.onFullPass(newestFirst(unplanned));
         }
+    }
+
+    /**
+     * Keeps an edit from the time without a leader or a connection from waiting for all unchanged
+     * objects.
+     */
+    private List<ResourceKey> newestFirst(Set<ResourceKey> keys) {
+        return keys.stream()
+                .map(key ->
+                        Map.entry(
+                                key,
+                                snapshot.objects()
+                                        .find(key)
+                                        .map(StoredObject::revision)
+                                        .orElse(Revision.ZERO)))
+                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     private boolean isWritable() {
@@ -130,6 +152,7 @@ final class MemberCopies {
 
     /** Returns the inputs for an object; empty while the member takes no writes. */
     synchronized Optional<Attempt> begin(ResourceKey key) {
+        order.onStarted(key);
         return isWritable()
                 ? Optional.of(
                         new Attempt(

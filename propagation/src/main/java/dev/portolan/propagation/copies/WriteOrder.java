@@ -1,5 +1,7 @@
 package dev.portolan.propagation.copies;
 
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.SortedSetMultimap;
 import com.google.common.collect.TreeMultimap;
 
@@ -73,6 +75,11 @@ final class WriteOrder {
     private final Consumer<ResourceKey> wake;
     private final Map<ResourceKey, Pending> byKey = new HashMap<>();
     private final Map<Namespace, Scope> scopes = new HashMap<>();
+
+    /** The rest of a full pass, in its order. */
+    private final ListMultimap<Namespace, ResourceKey> unwoken =
+            MultimapBuilder.hashKeys().linkedListValues().build();
+
     private long changes;
 
     /**
@@ -94,6 +101,34 @@ final class WriteOrder {
 
     /** Records one change of some objects, and wakes them. */
     void onChanged(Collection<ResourceKey> keys) {
+        record(keys, wake);
+    }
+
+    /**
+     * Records a pass over all objects. It wakes one object of each namespace, and another whenever
+     * one {@linkplain #onStarted starts}. So the work queue stays short, and an edit does not wait
+     * for the whole pass.
+     *
+     * @param keys the most urgent first; includes all {@link #pending} ones
+     */
+    void onFullPass(List<ResourceKey> keys) {
+        unwoken.clear();
+        record(keys, key -> unwoken.put(scopeOf(key), key));
+        keys.stream().map(WriteOrder::scopeOf).distinct().forEach(this::wakeNext);
+    }
+
+    /** Records that the reconciliation of an object has started. */
+    void onStarted(ResourceKey key) {
+        wakeNext(scopeOf(key));
+    }
+
+    private void wakeNext(Namespace scope) {
+        if (unwoken.containsKey(scope)) {
+            wake.accept(unwoken.get(scope).removeFirst());
+        }
+    }
+
+    private void record(Collection<ResourceKey> keys, Consumer<ResourceKey> onRecorded) {
         changes++;
         keys.stream()
                 .sorted(Comparator.comparing(key -> ApplyTier.of(key.type())))
@@ -105,7 +140,7 @@ final class WriteOrder {
                                     applyRank(key),
                                     before == null ? changes : before.first(),
                                     changes));
-                    wake.accept(key);
+                    onRecorded.accept(key);
                 });
     }
 

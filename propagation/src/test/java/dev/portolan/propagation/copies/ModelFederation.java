@@ -67,6 +67,9 @@ final class ModelFederation implements CopyWriter {
     /** Whether a member's watch shows a write only at the next {@link #advance}. */
     boolean watchesLag;
 
+    /** The number of reconciliations of copies up to the latest write. */
+    int copiesUntilLatestWrite;
+
     /** The members whose changes {@link #advance} does not observe. */
     final Set<ClusterName> stalledWatches = new HashSet<>();
 
@@ -241,6 +244,7 @@ final class ModelFederation implements CopyWriter {
     private ApplyStateMachine.Result written(
             String write, ApplyContext context, ApplyStateMachine.Result result) {
         writes.add(context.member() + ": " + write);
+        copiesUntilLatestWrite = reconciliations.count("copies");
         if (!watchesLag) {
             members.get(context.member()).observe(snapshot(), leader.views());
         }

@@ -123,6 +123,11 @@ class PropagationCostTest {
                                     .content()
                                     .text("status", "readyReplicas"))
                     .isEqualTo("1");
+
+            var _ = store.write(new Write.Update(WEB, web.content(), Optional.empty()));
+            assertThat(lead(store, member).copiesUntilLatestWrite)
+                    .as("the copies that a new leader checks until it has sent an edit")
+                    .isBetween(1, 10);
             return federation.reconciliations;
         }
     }
