@@ -52,6 +52,15 @@ public record BenchmarkDaemon(ChildProcess process, ControlClient api) implement
         return 100.0 * process.cpuTime().minus(before).toMillis() / window.toMillis();
     }
 
+    /** Returns once the daemon has used less than a third of a core for three seconds. */
+    public void awaitIdle() throws InterruptedException {
+        for (int window = 0; measureCorePercent(Duration.ofSeconds(3)) > 33; window++) {
+            if (window == 100) {
+                throw new IllegalStateException("the daemon is still busy after five minutes");
+            }
+        }
+    }
+
     public ResidentMemory memory() throws IOException {
         return ResidentMemory.of(process.pid());
     }

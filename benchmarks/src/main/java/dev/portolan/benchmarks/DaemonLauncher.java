@@ -52,6 +52,19 @@ public record DaemonLauncher(Path directory, String node) {
     }
 
     /**
+     * Starts a node that waits to be added to the cluster of a running one, and returns at once.
+     */
+    public ChildProcess startJoining(int raftPort, String peer, String peerAddress)
+            throws IOException {
+        return start(
+                0,
+                """
+                control: {raft: "127.0.0.1:%d", join: true, peers: [{name: %s, address: "127.0.0.1:%1$d"}, {name: %s, address: "%s"}]}
+                """
+                        .formatted(raftPort, node, peer, peerAddress));
+    }
+
+    /**
      * Starts a node on the etcd engine and returns at once. The first call creates the certificate
      * authority.
      *

@@ -20,6 +20,7 @@ import dev.portolan.benchmarks.members.LostMemberSuite;
 import dev.portolan.benchmarks.members.MembersSuite;
 import dev.portolan.benchmarks.members.ProtectedIdleSuite;
 import dev.portolan.benchmarks.members.RealMembersSuite;
+import dev.portolan.benchmarks.members.StartSuite;
 import dev.portolan.benchmarks.placement.PlacementSuite;
 import dev.portolan.benchmarks.volumes.VolumesSuite;
 
@@ -66,6 +67,7 @@ public final class BenchCommand implements Callable<Integer> {
                     new ProtectedIdleSuite(),
                     new DaemonMemorySuite(),
                     new GrowthSuite(),
+                    new StartSuite(),
                     new RealMembersSuite(),
                     new VolumesSuite(),
                     new CliSuite());

@@ -15,6 +15,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -23,6 +24,9 @@ import java.util.stream.Stream;
  */
 record BareMember(String name, KubeApiserverProcess server) implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Pattern WRITE_COUNTER =
+            Pattern.compile(
+                    "^apiserver_request_total\\{.*,resource=\"deployments\".*,verb=\"(?!GET|LIST|WATCH)");
 
     /** Returns once the daemon has the member's inventory. */
     void join(BenchmarkDaemon daemon) {
@@ -79,22 +83,14 @@ record BareMember(String name, KubeApiserverProcess server) implements AutoClose
      */
     HttpClient watch(String collection, String deployment, String token, Consumer<String> listener)
             throws IOException, InterruptedException {
-        HttpClient client =
-                HttpClient.newBuilder()
-                        .sslContext(
-                                Pem.sslContextTrusting(
-                                        name, server.kubeconfig().caCertificatePem()))
-                        .build();
-        var request =
-                HttpRequest.newBuilder(
-                                URI.create(
-                                        server.url()
-                                                + collection
-                                                + "?watch=true&resourceVersion=0&fieldSelector=metadata.name%3D"
-                                                + deployment))
-                        .header("Authorization", "Bearer " + token)
-                        .build();
-        Stream<String> lines = client.send(request, HttpResponse.BodyHandlers.ofLines()).body();
+        HttpClient client = newClient();
+        Stream<String> lines =
+                lines(
+                        client,
+                        collection
+                                + "?watch=true&resourceVersion=0&fieldSelector=metadata.name%3D"
+                                + deployment,
+                        token);
         Thread.startVirtualThread(() -> {
             try {
                 lines.forEach(listener);
@@ -103,6 +99,34 @@ record BareMember(String name, KubeApiserverProcess server) implements AutoClose
             }
         });
         return client;
+    }
+
+    /**
+     * Returns the number of requests to write a Deployment, including those that changed nothing.
+     */
+    long deploymentWrites(String token) throws IOException, InterruptedException {
+        try (HttpClient client = newClient()) {
+            return lines(client, "/metrics", token)
+                    .filter(WRITE_COUNTER.asPredicate())
+                    .mapToLong(line ->
+                            Math.round(Double.parseDouble(line.substring(line.lastIndexOf(' ')))))
+                    .sum();
+        }
+    }
+
+    private HttpClient newClient() {
+        return HttpClient.newBuilder()
+                .sslContext(Pem.sslContextTrusting(name, server.kubeconfig().caCertificatePem()))
+                .build();
+    }
+
+    private Stream<String> lines(HttpClient client, String path, String token)
+            throws IOException, InterruptedException {
+        var request =
+                HttpRequest.newBuilder(URI.create(server.url() + path))
+                        .header("Authorization", "Bearer " + token)
+                        .build();
+        return client.send(request, HttpResponse.BodyHandlers.ofLines()).body();
     }
 
     private void send(String method, String path, String contentType, String body) {

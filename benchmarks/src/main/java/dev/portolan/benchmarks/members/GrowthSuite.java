@@ -68,6 +68,13 @@ public final class GrowthSuite implements BenchmarkSuite {
 
     @Override
     public void run(boolean quick, Consumer<ResultRow> rows) throws Exception {
+        rows.accept(
+                ResultRow.of(
+                        "the first write after a new daemon reports ready, median",
+                        LatencySamples.collect(0, quick ? 1 : 3, _ -> firstWriteMillis())
+                                .quantile(0.5),
+                        "ms",
+                        new ResultRow.Goal.AtMost(500)));
         try (var directory = ScratchDirectory.create("portolan-bench-growth");
                 var closer = Closer.create()) {
             var launcher = new DaemonLauncher(directory.path(), "bench");
@@ -88,6 +95,19 @@ public final class GrowthSuite implements BenchmarkSuite {
             new Federation(daemon, members, launcher.adminToken(), quick).measure(rows);
             rows.accept(
                     new EditorRate(Duration.ofSeconds(quick ? 1 : 3)).measure(daemon, launcher));
+            new LeaderLoss(launcher, daemon, members)
+                    .measure(Federation.collection(0) + "/web-0", rows);
+        }
+    }
+
+    private static double firstWriteMillis() throws IOException {
+        String deployment = PropagationLatencyBenchmark.deployment("first").toJson();
+        try (var directory = ScratchDirectory.create("portolan-bench-first-write");
+                var daemon = BenchmarkDaemon.start(directory.path())) {
+            var _ = daemon.api().find("/version"); // Connects, as a readiness probe would.
+            long startNanos = System.nanoTime();
+            daemon.create("/apis/apps/v1/namespaces/default/deployments", deployment);
+            return (System.nanoTime() - startNanos) / 1e6;
         }
     }
 

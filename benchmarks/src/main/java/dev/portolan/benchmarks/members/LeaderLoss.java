@@ -1,0 +1,135 @@
+package dev.portolan.benchmarks.members;
+
+import com.google.common.io.Closer;
+
+import dev.portolan.benchmarks.BenchmarkDaemon;
+import dev.portolan.benchmarks.BenchmarkPoller;
+import dev.portolan.benchmarks.DaemonLauncher;
+import dev.portolan.benchmarks.ResultRow;
+import dev.portolan.benchmarks.ToolOutput;
+import dev.portolan.control.engines.LocalPorts;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Adds two nodes to a single one, kills it, and edits a Deployment through a survivor. The new
+ * leader has never propagated an object, so that code is cold, as after any first change of leader.
+ */
+record LeaderLoss(DaemonLauncher launcher, BenchmarkDaemon leader, List<BareMember> members) {
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+    private static final String MARK = "after-the-leader";
+
+    /**
+     * @param deployment the path of a Deployment that every member has
+     */
+    void measure(String deployment, Consumer<ResultRow> rows)
+            throws IOException, InterruptedException {
+        try (var closer = Closer.create()) {
+            List<BenchmarkDaemon> followers = new ArrayList<>();
+            for (String name : List.of("second", "third")) {
+                followers.add(add(name, closer));
+            }
+            awaitIdle(followers);
+            nodes().require(launcher.node() + " +\\S+ +leader");
+            long writesBefore = writes();
+
+            long startNanos = System.nanoTime();
+            leader.process().close();
+            BenchmarkPoller.untilTrue(
+                    TIMEOUT,
+                    POLL_INTERVAL,
+                    "a new leader",
+                    () ->
+                            followers
+                                    .getFirst()
+                                    .api()
+                                    .send(
+                                            "PATCH",
+                                            deployment,
+                                            "application/merge-patch+json",
+                                            "{\"metadata\": {\"labels\": {\"%s\": \"\"}}}"
+                                                    .formatted(MARK))
+                                    .isSuccess());
+            BenchmarkPoller.untilTrue(
+                    TIMEOUT,
+                    POLL_INTERVAL,
+                    "the edit in all members",
+                    () ->
+                            members.stream()
+                                    .allMatch(member ->
+                                            member.server()
+                                                    .api()
+                                                    .find(deployment)
+                                                    .orElseThrow()
+                                                    .labels()
+                                                    .containsKey(MARK)));
+            rows.accept(
+                    ResultRow.of(
+                            "the leader is killed, until all members have an edit",
+                            (System.nanoTime() - startNanos) / 1e9,
+                            "s",
+                            new ResultRow.Goal.AtMost(15)));
+
+            awaitIdle(followers);
+            rows.accept(
+                    ResultRow.of(
+                            "the new leader's writes to unchanged copies",
+                            (double) (writes() - writesBefore - members.size()),
+                            "writes",
+                            new ResultRow.Goal.AtMost(0)));
+        }
+    }
+
+    private BenchmarkDaemon add(String name, Closer closer)
+            throws IOException, InterruptedException {
+        int port = LocalPorts.findFree(1).getFirst();
+        String leaderAddress = nodes().require(launcher.node() + " +(\\S+)").group(1);
+        var joining = new DaemonLauncher(launcher.directory(), name);
+        var process = joining.startJoining(port, launcher.node(), leaderAddress);
+        closer.register(process::close);
+        var _ = nodes("add", name + "=127.0.0.1:" + port);
+        var follower = BenchmarkDaemon.await(joining, process);
+        closer.register(follower.api()::close);
+        follower.awaitIdle();
+        nodes().require(name + " +\\S+ +voter");
+        return follower;
+    }
+
+    /** Runs {@code portolan nodes} against the leader. */
+    private ToolOutput nodes(String... arguments) throws IOException {
+        String grpcPort =
+                new ToolOutput(leader.process().readOutput())
+                        .require("event=grpc-started url=\\S+:(\\d+)")
+                        .group(1);
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                "env",
+                                "PORTOLAN_BUILD=never",
+                                "./portolan",
+                                "nodes",
+                                "--kubeconfig=" + launcher.kubeconfig(),
+                                "--grpc-port=" + grpcPort));
+        command.addAll(List.of(arguments));
+        return ToolOutput.of(command);
+    }
+
+    private static void awaitIdle(List<BenchmarkDaemon> daemons) throws InterruptedException {
+        for (BenchmarkDaemon daemon : daemons) {
+            daemon.awaitIdle();
+        }
+    }
+
+    private long writes() throws IOException, InterruptedException {
+        long writes = 0;
+        for (BareMember member : members) {
+            writes += member.deploymentWrites(launcher.adminToken());
+        }
+        return writes;
+    }
+}
