@@ -11,7 +11,7 @@ import dev.portolan.members.connect.MemberAccess;
 import dev.portolan.model.cluster.ConnectionMode;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.EventSink;
-import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
@@ -19,20 +19,20 @@ import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.SystemObjects;
 import dev.portolan.model.resource.WatchEvent;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import dev.portolan.model.resource.Write;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
@@ -40,16 +40,11 @@ import java.util.function.Consumer;
  * write has a revision precondition. A change of only a member's Secret shows at the next resync.
  */
 public final class ClusterProfilePublisher implements Reconciler<ResourceKey> {
-    private static final Logger LOG = LoggerFactory.getLogger(ClusterProfilePublisher.class);
-
     private static final List<ResourceType> WATCHED_TYPES =
             List.of(
                     ResourceType.MEMBER_CLUSTERS,
                     ResourceType.CLUSTER_PROFILES,
                     ResourceType.NAMESPACES);
-
-    /** The key that stands for all profiles. */
-    private static final ResourceKey INVENTORY = ResourceKey.of(ResourceType.CLUSTER_PROFILES, "*");
 
     private static final Duration BATCH_DELAY = Duration.ofMillis(500);
 
@@ -60,12 +55,16 @@ public final class ClusterProfilePublisher implements Reconciler<ResourceKey> {
     private final Duration resyncInterval;
     private final InstantSource clock;
 
-    /** The endpoints of the last pass, which saves parsing every kubeconfig and CA again. */
-    private Map<EndpointSource, Optional<PublicEndpoint>> endpoints = Map.of();
+    /** The Namespace of the profiles. */
+    private final ResourceKey inventory;
 
-    private Set<ResourceKey> reportedAsBlocked = Set.of();
+    /** The last endpoint of each profile, which saves parsing its kubeconfig and CA again. */
+    private final Map<ResourceKey, ParsedEndpoint> endpoints = new ConcurrentHashMap<>();
 
-    private record EndpointSource(String endpoint, ResourceKey secret, Revision revision) {}
+    private final Set<ResourceKey> reportedAsBlocked = ConcurrentHashMap.newKeySet();
+
+    private record ParsedEndpoint(
+            String address, Revision secret, Optional<PublicEndpoint> value) {}
 
     private ClusterProfilePublisher(
             ResourceStore store, EventSink events, MembersOptions options, InstantSource clock) {
@@ -75,6 +74,7 @@ public final class ClusterProfilePublisher implements Reconciler<ResourceKey> {
         this.options = options.inventory();
         this.resyncInterval = options.resyncInterval();
         this.clock = clock;
+        inventory = ResourceKey.of(ResourceType.NAMESPACES, this.options.namespace().name());
     }
 
     public static Controller<ResourceKey> of(
@@ -93,57 +93,89 @@ public final class ClusterProfilePublisher implements Reconciler<ResourceKey> {
 
     @Override
     public void observe(WatchEvent event, Consumer<ResourceKey> enqueue) {
-        enqueue.accept(INVENTORY);
-    }
-
-    @Override
-    public ReconcileResult reconcile(ResourceKey inventory) {
-        var namespace = ResourceKey.of(ResourceType.NAMESPACES, options.namespace().name());
-        var diff =
-                ClusterProfileDiff.between(
-                        readMembers(),
-                        list(ResourceType.CLUSTER_PROFILES),
-                        store.get(namespace, ReadConsistency.LOCAL),
-                        options,
-                        clock.instant());
-        reportBlocked(diff.blocked());
-        return ReconcileResult.write(diff.writes()).againAfter(resyncInterval);
-    }
-
-    private List<ClusterProfileDiff.Member> readMembers() {
-        Map<EndpointSource, Optional<PublicEndpoint>> used = new HashMap<>();
-        List<ClusterProfileDiff.Member> members = new ArrayList<>();
-        for (StoredObject object : list(ResourceType.MEMBER_CLUSTERS)) {
-            try {
-                MemberCluster member = MemberCluster.read(object.content());
-                members.add(
-                        new ClusterProfileDiff.Member(
-                                object, member, endpoint(member.spec(), used)));
-            } catch (DocumentException e) {
-                LOG.warn(
-                        "event=object-unreadable object=\"{}\" reason=\"{}\"",
-                        object.key(),
-                        e.getMessage());
-            }
+        ResourceKey key = event.object().key();
+        if (key.type().equals(ResourceType.CLUSTER_PROFILES)) {
+            enqueue.accept(key);
+        } else if (key.type().equals(ResourceType.MEMBER_CLUSTERS)) {
+            enqueue.accept(profileOf(key));
+        } else if (key.equals(inventory)) {
+            store.list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, ReadConsistency.LOCAL)
+                    .items()
+                    .forEach(member -> enqueue.accept(profileOf(member.key())));
         }
-        endpoints = used;
-        return members;
+    }
+
+    private ResourceKey profileOf(ResourceKey member) {
+        return new ResourceKey(ResourceType.CLUSTER_PROFILES, options.namespace(), member.name());
+    }
+
+    /**
+     * A profile in another namespace has no member, so a change of the setting leaves none behind.
+     */
+    @Override
+    public ReconcileResult reconcile(ResourceKey key) {
+        Optional<StoredObject> namespace = store.get(inventory, ReadConsistency.LOCAL);
+        if (namespace.filter(ClusterProfilePublisher::isTerminating).isPresent()) {
+            return ReconcileResult.after(resyncInterval);
+        }
+        Instant now = clock.instant();
+        Optional<StoredObject> profile = store.get(key, ReadConsistency.LOCAL);
+        Optional<StoredObject> member =
+                store.get(
+                        ResourceKey.of(ResourceType.MEMBER_CLUSTERS, key.name()),
+                        ReadConsistency.LOCAL);
+        List<Write> writes = new ArrayList<>();
+        if (member.isEmpty() || !key.namespace().equals(options.namespace())) {
+            endpoints.remove(key);
+            reportedAsBlocked.remove(key);
+            profile.filter(left -> ClusterProfiles.isOurs(left.content()) && !isTerminating(left))
+                    .ifPresent(left -> writes.add(delete(left, now)));
+            return ReconcileResult.write(writes);
+        }
+        namespaceWrite(namespace, now).ifPresent(writes::add);
+        if (profile.isEmpty()) {
+            reportedAsBlocked.remove(key);
+            Document blank =
+                    SystemObjects.create(
+                            ClusterProfiles.API_VERSION, ClusterProfiles.KIND, key, now);
+            writes.add(Write.create(key, fill(blank, member.get())));
+        } else if (ClusterProfiles.isOurs(profile.get().content())) {
+            update(profile.get(), fill(profile.get().content(), member.get()))
+                    .ifPresent(writes::add);
+        } else if (reportedAsBlocked.add(key)) {
+            events.record(
+                    member.get(),
+                    EventSink.Severity.Warning,
+                    "ClusterProfileConflict",
+                    "ClusterProfile %s/%s belongs to another cluster manager, so this member has none; delete it, or change the setting inventory.namespace"
+                            .formatted(key.namespace(), key.name()));
+        }
+        return ReconcileResult.write(writes).againAfter(resyncInterval);
     }
 
     /** A member in pull mode has no address that works outside its tunnel. */
+    private Document fill(Document profile, StoredObject member) {
+        MemberCluster cluster = MemberCluster.read(member.content());
+        MemberCluster.Spec spec = cluster.spec();
+        Optional<PublicEndpoint> endpoint =
+                spec.credentialsRef()
+                        .filter(_ -> spec.mode() == ConnectionMode.Push)
+                        .flatMap(reference -> store.get(reference.key(), ReadConsistency.LOCAL))
+                        .flatMap(secret -> endpoint(profileOf(member.key()), spec, secret));
+        Instant joinedAt = member.content().createdAt().orElse(Instant.EPOCH);
+        return ClusterProfiles.fill(profile, cluster, endpoint, options, joinedAt);
+    }
+
     private Optional<PublicEndpoint> endpoint(
-            MemberCluster.Spec spec, Map<EndpointSource, Optional<PublicEndpoint>> used) {
-        return spec.credentialsRef()
-                .filter(_ -> spec.mode() == ConnectionMode.Push)
-                .flatMap(reference -> store.get(reference.key(), ReadConsistency.LOCAL))
-                .flatMap(secret ->
-                        used.computeIfAbsent(
-                                new EndpointSource(
-                                        spec.endpoint(), secret.key(), secret.revision()),
-                                source ->
-                                        endpoints.containsKey(source)
-                                                ? endpoints.get(source)
-                                                : parse(spec, secret)));
+            ResourceKey profile, MemberCluster.Spec spec, StoredObject secret) {
+        ParsedEndpoint last = endpoints.get(profile);
+        if (last == null
+                || !last.address().equals(spec.endpoint())
+                || !last.secret().equals(secret.revision())) {
+            last = new ParsedEndpoint(spec.endpoint(), secret.revision(), parse(spec, secret));
+            endpoints.put(profile, last);
+        }
+        return last.value();
     }
 
     private static Optional<PublicEndpoint> parse(MemberCluster.Spec spec, StoredObject secret) {
@@ -154,23 +186,58 @@ public final class ClusterProfilePublisher implements Reconciler<ResourceKey> {
         }
     }
 
-    private void reportBlocked(List<StoredObject> members) {
-        Set<ResourceKey> blocked = new HashSet<>();
-        for (StoredObject member : members) {
-            blocked.add(member.key());
-            if (!reportedAsBlocked.contains(member.key())) {
-                events.record(
-                        member,
-                        EventSink.Severity.Warning,
-                        "ClusterProfileConflict",
-                        "ClusterProfile %s/%s belongs to another cluster manager, so this member has none; delete it, or change the setting inventory.namespace"
-                                .formatted(options.namespace(), member.key().name()));
-            }
+    /** KEP-4322 marks an inventory as a cluster set by a label on its namespace. */
+    private Optional<Write> namespaceWrite(Optional<StoredObject> stored, Instant now) {
+        if (stored.isPresent()) {
+            return update(stored.get(), withClusterSet(stored.get().content()));
         }
-        reportedAsBlocked = blocked;
+        Document created =
+                SystemObjects.create("v1", "Namespace", inventory, now)
+                        .edit(root -> {
+                            root.withObject("/metadata/labels")
+                                    .put("kubernetes.io/metadata.name", inventory.name());
+                            root.putObject("status").put("phase", "Active");
+                        });
+        return Optional.of(Write.create(inventory, withClusterSet(created)));
     }
 
-    private List<StoredObject> list(ResourceType type) {
-        return store.list(type, Namespace.NONE, ReadConsistency.LOCAL).items();
+    private Document withClusterSet(Document namespace) {
+        return namespace.edit(root ->
+                root.withObject("/metadata/labels")
+                        .put(ClusterProfiles.CLUSTER_SET_LABEL, options.clusterSet()));
+    }
+
+    private static Optional<Write> update(StoredObject stored, Document desired) {
+        Document before = stored.content();
+        if (desired.equals(before)) {
+            return Optional.empty();
+        }
+        long generation = before.at("metadata", "generation").asLong();
+        Document after =
+                desired.at("spec").equals(before.at("spec"))
+                        ? desired
+                        : desired.edit(root ->
+                                root.withObject("/metadata").put("generation", generation + 1));
+        return Optional.of(Write.update(stored.key(), after, stored.revision()));
+    }
+
+    /** A consumer's finalizer holds the profile until the consumer has forgotten the cluster. */
+    private static Write delete(StoredObject profile, Instant now) {
+        if (profile.content().at("metadata", "finalizers").isEmpty()) {
+            return Write.delete(profile.key(), profile.revision());
+        }
+        String time = now.truncatedTo(ChronoUnit.SECONDS).toString();
+        return Write.update(
+                profile.key(),
+                profile.content()
+                        .edit(root ->
+                                root.withObject("/metadata")
+                                        .put("deletionTimestamp", time)
+                                        .put("deletionGracePeriodSeconds", 0)),
+                profile.revision());
+    }
+
+    private static boolean isTerminating(StoredObject object) {
+        return object.content().has("metadata", "deletionTimestamp");
     }
 }
