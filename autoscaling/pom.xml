@@ -38,6 +38,17 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>dev.portolan</groupId>
+      <artifactId>portolan-controller</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.portolan</groupId>
+      <artifactId>portolan-control-store</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>

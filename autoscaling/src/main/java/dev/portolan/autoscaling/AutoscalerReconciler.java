@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 
 /**
  * Carries out the decisions for one HorizontalPodAutoscaler, and holds its history for one term.
- * Passes use it one after the other.
+ * Not thread-safe.
  */
 final class AutoscalerReconciler {
     static final String FAILED_GET_SCALE = "FailedGetScale";
@@ -39,7 +39,7 @@ final class AutoscalerReconciler {
     private Instant statusWrittenAt;
 
     /**
-     * The inputs of one pass.
+     * The inputs of one decision.
      *
      * @param sameTarget all autoscalers with this one's target, as {@code namespace/name}
      * @param scheduled the rules of a ScalingSchedule that are in effect for this autoscaler
@@ -58,7 +58,7 @@ final class AutoscalerReconciler {
     }
 
     /** Scales the target if needed, and returns the status to write, if any. */
-    Optional<ObjectNode> reconcile(Input input) throws InterruptedException {
+    Optional<ObjectNode> reconcile(Input input) {
         Document content = input.object().content();
         Autoscaler spec = Autoscaler.read(content);
         Optional<ScalingDecision> decision = decideAndScale(spec, input);
@@ -84,8 +84,7 @@ final class AutoscalerReconciler {
         return Optional.of(status.next());
     }
 
-    private Optional<ScalingDecision> decideAndScale(Autoscaler spec, Input input)
-            throws InterruptedException {
+    private Optional<ScalingDecision> decideAndScale(Autoscaler spec, Input input) {
         boolean isPerMember = Autoscaler.isPerMember(input.object().content());
         Scale scale;
         try {
@@ -139,8 +138,7 @@ final class AutoscalerReconciler {
         return input.sameTarget().size() > 1 ? step.ambiguous(input.sameTarget()) : step.decide();
     }
 
-    private Optional<ScalingDecision> rescale(Scale scale, ScalingDecision decision, Input input)
-            throws InterruptedException {
+    private Optional<ScalingDecision> rescale(Scale scale, ScalingDecision decision, Input input) {
         String reason =
                 decision.reason()
                         + input.scheduled().stream()

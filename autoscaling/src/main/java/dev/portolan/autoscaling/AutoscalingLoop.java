@@ -1,50 +1,62 @@
 package dev.portolan.autoscaling;
 
-import static dev.portolan.controller.Controller.Concurrency.PER_NAMESPACE;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.SetMultimap;
 
 import dev.portolan.controller.Controller;
+import dev.portolan.controller.Listeners;
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.model.autoscale.MemberWorkloads;
 import dev.portolan.model.autoscale.ScaleClient;
+import dev.portolan.model.autoscale.ScaleTarget;
+import dev.portolan.model.autoscale.ScalingSchedule;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
-import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
-import dev.portolan.model.view.ResourceMetricsSource;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import dev.portolan.model.resource.Write;
+import dev.portolan.model.view.ResourceMetricsSource.MemberUsage;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The leader's loop for HorizontalPodAutoscalers and ScalingSchedules. Once such an object exists,
- * it runs one pass in each period. Each term starts without history.
+ * The reconciler of HorizontalPodAutoscalers and ScalingSchedules. It runs each object once in a
+ * period. An autoscaler waits only for the members that run its target, and holds no worker
+ * meanwhile. Each term starts without history.
  */
 public final class AutoscalingLoop implements Reconciler<ResourceKey> {
-    private static final Logger LOG = LoggerFactory.getLogger(AutoscalingLoop.class);
+    private static final Controller.Concurrency WORKERS = new Controller.Concurrency(32, 4);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
-    /** The key that stands for all autoscalers, which share one reading of the members' usage. */
-    private static final ResourceKey ALL_AUTOSCALERS =
-            ResourceKey.of(ResourceType.AUTOSCALERS, "*");
+    /** Bounds the message of an ambiguous target. */
+    private static final int MAX_NAMED_RIVALS = 5;
 
     /**
      * The collaborators of the loop.
      *
      * @param members supplies the workloads of the members that are Ready
-     * @param metrics the members' usage; must not cache it for a whole period
+     * @param metrics starts to read a member's usage, or returns a read of the last half period
      */
     public record Ports(
             ResourceStore store,
@@ -52,35 +64,32 @@ public final class AutoscalingLoop implements Reconciler<ResourceKey> {
             EventSink events,
             ScaleClient scales,
             Supplier<Map<ClusterName, MemberWorkloads>> members,
-            ResourceMetricsSource metrics,
+            Function<ClusterName, CompletableFuture<MemberUsage>> metrics,
             InstantSource clock) {}
 
     private final Ports ports;
     private final Duration period;
-    private final SkippedObjectReporter skipped;
-    private final Map<String, AutoscalerReconciler> reconcilers = new ConcurrentHashMap<>();
-    private final Term term;
+    private final ScaleWriter writer;
+    private final Listeners<ResourceKey> measured = new Listeners<>();
+    private final Map<ResourceKey, Revision> creations = new ConcurrentHashMap<>();
+    private final Map<ResourceKey, AutoscalerReconciler> reconcilers = new ConcurrentHashMap<>();
+
+    /** The autoscalers that wait for the members' usage. */
+    private final Map<ResourceKey, FleetUsage> waiting = new ConcurrentHashMap<>();
+
+    /** Guarded by this. */
+    private final SetMultimap<String, ResourceKey> byTarget =
+            MultimapBuilder.hashKeys().treeSetValues().build();
 
     private AutoscalingLoop(Ports ports, Duration period, Term term) {
         this.ports = ports;
         this.period = period;
-        this.term = term;
-        skipped =
-                new SkippedObjectReporter(
-                        ports.events(),
-                        (key, cause) -> LOG.warn("event=set-aside object=\"{}\"", key, cause));
+        writer = new ScaleWriter(ports, term);
     }
 
-    /**
-     * Returns the controller. Its first pass waits for one period, so that the informer caches can
-     * fill.
-     */
     public static Controller<ResourceKey> of(Ports ports, Duration period) {
         return Controller.of(
-                        "autoscaling",
-                        PER_NAMESPACE,
-                        term -> new AutoscalingLoop(ports, period, term))
-                .withBatchDelay(period)
+                        "autoscaling", WORKERS, term -> new AutoscalingLoop(ports, period, term))
                 .withMaxBackoff(period);
     }
 
@@ -90,14 +99,111 @@ public final class AutoscalingLoop implements Reconciler<ResourceKey> {
     }
 
     @Override
-    public void observe(WatchEvent event, Consumer<ResourceKey> enqueue) {
-        enqueue.accept(ALL_AUTOSCALERS);
+    public synchronized void observe(WatchEvent event, Consumer<ResourceKey> enqueue) {
+        StoredObject object = event.object();
+        byTarget.remove(targetOf(event.previous().orElse(object)), object.key());
+        if (event.type() != WatchEvent.Type.DELETED && isLive(object)) {
+            byTarget.put(targetOf(object), object.key());
+        }
+        if (event.type() == WatchEvent.Type.ADDED) {
+            enqueue.accept(object.key());
+        }
     }
 
     @Override
-    public ReconcileResult reconcile(ResourceKey allAutoscalers) throws InterruptedException {
-        return ReconcileResult.write(
-                        new AutoscalingPass(ports, reconcilers, skipped).run(term, period))
-                .againAfter(period);
+    public List<ResourceStore.Subscription> subscribe(Consumer<ResourceKey> enqueue) {
+        return List.of(measured.add(enqueue));
+    }
+
+    @Override
+    public ReconcileResult reconcile(ResourceKey key) {
+        FleetUsage awaited = waiting.remove(key);
+        StoredObject object = find(key).orElse(null);
+        if (object == null) {
+            creations.remove(key);
+            reconcilers.remove(key);
+            return ReconcileResult.DONE;
+        }
+        if (!object.created().equals(creations.put(key, object.created()))) {
+            // The informer caches of a new term must fill, and a new object's target may follow it.
+            reconcilers.remove(key);
+            return ReconcileResult.after(period);
+        }
+        Instant now = ports.clock().instant();
+        List<String> rivals =
+                withTarget(targetOf(object)).stream()
+                        .map(rival -> rival.namespace() + "/" + rival.name())
+                        .toList();
+        if (key.type().equals(ResourceType.SCALING_SCHEDULES)) {
+            return finish(
+                    object, new ScheduleReconciler(ports, writer, now).reconcile(object, rivals));
+        }
+        FleetUsage fleet = awaited == null ? FleetUsage.read(ports, object) : awaited;
+        if (awaited == null && !fleet.completion().isDone()) {
+            waiting.put(key, fleet);
+            var _ = fleet.completion().whenComplete((_, _) -> resume(key, fleet));
+            return ReconcileResult.after(READ_TIMEOUT);
+        }
+        var input =
+                new AutoscalerReconciler.Input(
+                        object, rivals, scheduledRules(key, now), fleet, writer, now);
+        AutoscalerReconciler reconciler =
+                reconcilers.computeIfAbsent(key, _ -> new AutoscalerReconciler(ports, now));
+        return finish(object, reconciler.reconcile(input));
+    }
+
+    private void resume(ResourceKey autoscaler, FleetUsage fleet) {
+        if (fleet.equals(waiting.get(autoscaler))) {
+            measured.publish(autoscaler);
+        }
+    }
+
+    /** All objects run at the multiples of the period, so they share one read of each member. */
+    private ReconcileResult finish(StoredObject object, Optional<ObjectNode> status) {
+        long half = period.toMillis() / 2;
+        long late = (ports.clock().millis() + half) % period.toMillis() - half;
+        Optional<Write> write =
+                status.filter(_ -> writer.isLeader())
+                        .map(next -> object.content().edit(root -> root.set("status", next)))
+                        .map(content -> Write.update(object.key(), content, object.revision()));
+        return ReconcileResult.write(write.stream().toList()).againAfter(period.minusMillis(late));
+    }
+
+    private List<ScalingSchedule.Rule> scheduledRules(ResourceKey autoscaler, Instant now) {
+        var target = ScaleTarget.autoscaler(autoscaler.name());
+        List<ResourceKey> schedules =
+                withTarget(
+                        indexKey(ResourceType.SCALING_SCHEDULES, autoscaler.namespace(), target));
+        try {
+            return schedules.stream()
+                    .filter(_ -> schedules.size() == 1)
+                    .flatMap(key -> find(key).stream())
+                    .flatMap(found -> ScalingSchedule.read(found.content()).activeAt(now).stream())
+                    .map(ScalingSchedule.Occurrence::rule)
+                    .toList();
+        } catch (DocumentException e) {
+            return List.of(); // The schedule's own reconciliation reports it.
+        }
+    }
+
+    private synchronized List<ResourceKey> withTarget(String target) {
+        return byTarget.get(target).stream().limit(MAX_NAMED_RIVALS).toList();
+    }
+
+    private static String targetOf(StoredObject object) {
+        return indexKey(
+                object.key().type(), object.key().namespace(), ScaleTarget.of(object.content()));
+    }
+
+    private static String indexKey(ResourceType type, Namespace namespace, ScaleTarget target) {
+        return type + " " + namespace + " " + target.identity();
+    }
+
+    private Optional<StoredObject> find(ResourceKey key) {
+        return ports.store().get(key, ReadConsistency.LOCAL).filter(AutoscalingLoop::isLive);
+    }
+
+    private static boolean isLive(StoredObject object) {
+        return !object.content().has("metadata", "deletionTimestamp");
     }
 }

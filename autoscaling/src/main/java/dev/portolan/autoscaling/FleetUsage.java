@@ -1,103 +1,57 @@
 package dev.portolan.autoscaling;
 
+import dev.portolan.model.autoscale.Autoscaler;
 import dev.portolan.model.autoscale.MemberWorkloads;
+import dev.portolan.model.autoscale.ObservedPod;
 import dev.portolan.model.autoscale.ScaleClient;
+import dev.portolan.model.autoscale.ScaleTarget;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.view.ResourceMetricsSource;
+import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.view.ResourceMetricsSource.MemberUsage;
 import dev.portolan.model.view.ResourceMetricsSource.PodUsage;
 
-import java.time.Duration;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 
-/**
- * The members' pods and samples in one pass, indexed so that each autoscaler costs only its own
- * pods. Immutable.
- */
+/** The members' pods, and the reads of their usage, for one decision of an autoscaler. */
 final class FleetUsage {
-    private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
-
-    /** The samples of one member by pod, or the reason why there are none. */
-    private record Samples(Map<ResourceKey, PodUsage> byPod, Optional<String> failure) {
-        static final Samples NONE = new Samples(Map.of(), Optional.empty());
-
-        static Samples of(MemberUsage usage) {
-            Map<ResourceKey, PodUsage> byPod = new HashMap<>();
-            usage.pods()
-                    .forEach(pod ->
-                            byPod.put(
-                                    new ResourceKey(ResourceType.PODS, pod.namespace(), pod.name()),
-                                    pod));
-            return new Samples(byPod, Optional.empty());
-        }
-
-        static Samples failed(String reason) {
-            return new Samples(Map.of(), Optional.of(reason));
-        }
-    }
-
     private final Map<ClusterName, MemberWorkloads> members;
-    private final Map<ClusterName, Samples> samples;
+    private final Map<ClusterName, CompletableFuture<MemberUsage>> reads = new HashMap<>();
 
-    private FleetUsage(
-            Map<ClusterName, MemberWorkloads> members, Map<ClusterName, Samples> samples) {
+    private FleetUsage(Map<ClusterName, MemberWorkloads> members) {
         this.members = members;
-        this.samples = samples;
     }
 
-    /**
-     * Reads the usage of each member that has a copy of one of the targets, once and in parallel.
-     *
-     * @param members the Ready members
-     */
-    static FleetUsage read(
-            Map<ClusterName, MemberWorkloads> members,
-            Collection<ResourceKey> targets,
-            ResourceMetricsSource source)
-            throws InterruptedException {
-        List<ClusterName> names =
-                members.entrySet().stream()
-                        .filter(member -> targets.stream().anyMatch(member.getValue()::hasCopy))
-                        .map(Map.Entry::getKey)
-                        .toList();
-        List<Callable<Samples>> reads =
-                names.stream()
-                        .<Callable<Samples>>map(name -> () -> Samples.of(source.usage(name)))
-                        .toList();
-        Map<ClusterName, Samples> samples = new HashMap<>();
-        try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Future<Samples>> results =
-                    executor.invokeAll(reads, READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-            for (int i = 0; i < names.size(); i++) {
-                Future<Samples> result = results.get(i);
-                samples.put(
-                        names.get(i),
-                        switch (result.state()) {
-                            case SUCCESS -> result.resultNow();
-                            case FAILED ->
-                                    Samples.failed("member " + result.exceptionNow().getMessage());
-                            case CANCELLED, RUNNING ->
-                                    Samples.failed(
-                                            "member "
-                                                    + names.get(i)
-                                                    + " did not send its metrics in time");
-                        });
-            }
+    /** Starts to read the usage of each Ready member that has a copy of an autoscaler's target. */
+    static FleetUsage read(AutoscalingLoop.Ports ports, StoredObject autoscaler) {
+        var fleet = new FleetUsage(ports.members().get());
+        try {
+            var target = ScaleTarget.of(autoscaler.content());
+            ResourceKey template =
+                    ports.scales().get(autoscaler.key().namespace(), target).object().key();
+            fleet.members.forEach((name, member) -> {
+                if (member.hasCopy(template) && Autoscaler.isFederated(autoscaler)) {
+                    fleet.reads.put(name, ports.metrics().apply(name));
+                }
+            });
+        } catch (ScaleClient.ScaleException e) {
+            // The autoscaler's condition reports it.
         }
-        return new FleetUsage(members, samples);
+        return fleet;
+    }
+
+    /** Returns a future that completes when all reads have succeeded or failed. */
+    CompletableFuture<Void> completion() {
+        return CompletableFuture.allOf(reads.values().toArray(CompletableFuture<?>[]::new));
     }
 
     /**
@@ -142,21 +96,16 @@ final class FleetUsage {
                     Optional.empty(),
                     Optional.of("member " + name + " is not Ready"));
         }
-        Samples measured = samples.getOrDefault(name, Samples.NONE);
+        Future<MemberUsage> read = reads.get(name);
+        Optional<String> failure = read == null ? Optional.empty() : failureOf(read, name);
+        Map<ResourceKey, PodUsage> samples =
+                read == null || failure.isPresent() ? Map.of() : read.resultNow().pods();
         MemberWorkloads.Copy copy = member.copyOf(template);
-        List<WorkloadUsage.Pod> pods =
-                copy.pods().stream()
-                        .map(pod ->
-                                new WorkloadUsage.Pod(
-                                        pod,
-                                        Optional.ofNullable(
-                                                measured.byPod()
-                                                        .get(
-                                                                new ResourceKey(
-                                                                        ResourceType.PODS,
-                                                                        template.namespace(),
-                                                                        pod.name())))))
-                        .toList();
+        List<WorkloadUsage.Pod> pods = new ArrayList<>();
+        for (ObservedPod pod : copy.pods()) {
+            var key = new ResourceKey(ResourceType.PODS, template.namespace(), pod.name());
+            pods.add(new WorkloadUsage.Pod(pod, Optional.ofNullable(samples.get(key))));
+        }
         // The informer cache drops the pods of a namespace that exceeds its memory budget.
 
         Optional<String> unseen =
@@ -172,6 +121,15 @@ final class FleetUsage {
                 copy.autoscaledReplicas().orElse(share),
                 pods,
                 copy.autoscaler(),
-                measured.failure().filter(_ -> !pods.isEmpty()).or(() -> unseen));
+                failure.filter(_ -> !pods.isEmpty()).or(() -> unseen));
+    }
+
+    private static Optional<String> failureOf(Future<MemberUsage> read, ClusterName member) {
+        return switch (read.state()) {
+            case SUCCESS -> Optional.empty();
+            case FAILED -> Optional.of("member " + read.exceptionNow().getMessage());
+            case CANCELLED, RUNNING ->
+                    Optional.of("member " + member + " did not send its metrics in time");
+        };
     }
 }

@@ -10,53 +10,30 @@ import dev.portolan.model.resource.StoredObject;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.time.Instant;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 
-/**
- * Changes replica counts during one pass, while this node leads. Each namespace waits for a turn
- * with one write at a time, and no write starts after the deadline, so that a namespace with many
- * changes delays only itself. Thread-safe.
- */
-final class ScaleWriter {
+/** Changes replica counts while this node leads in a term. Thread-safe. */
+record ScaleWriter(AutoscalingLoop.Ports ports, Term term) {
     private static final Logger LOG = LoggerFactory.getLogger(ScaleWriter.class);
-    private static final int MAX_IN_FLIGHT = 8;
-
-    private final AutoscalingLoop.Ports ports;
-    private final Term term;
-    private final Instant deadline;
-    private final Semaphore inFlight = new Semaphore(MAX_IN_FLIGHT, true);
-
-    ScaleWriter(AutoscalingLoop.Ports ports, Term term, Instant deadline) {
-        this.ports = ports;
-        this.term = term;
-        this.deadline = deadline;
-    }
 
     /**
      * Writes a count.
      *
      * @param cause the autoscaler or schedule in the version that asks for it
-     * @return false if the decision is out of date and nothing was written; the next pass decides
+     * @return false if the decision is out of date and nothing was written; the next period decides
      *     again
      */
     boolean write(StoredObject cause, Scale scale, int replicas, String reason)
-            throws ScaleException, InterruptedException {
-        inFlight.acquire();
-        try {
-            if (ports.clock().instant().isAfter(deadline)
-                    || !isLeader()
-                    || ports.store()
-                            .get(cause.key(), ReadConsistency.LOCAL)
-                            .filter(latest -> latest.revision().equals(cause.revision()))
-                            .isEmpty()) {
-                return false;
-            }
-            ports.scales().update(scale, replicas);
-        } finally {
-            inFlight.release();
+            throws ScaleException {
+        if (!isLeader()
+                || ports.store()
+                        .get(cause.key(), ReadConsistency.LOCAL)
+                        .filter(latest -> latest.revision().equals(cause.revision()))
+                        .isEmpty()) {
+            return false;
         }
+        ports.scales().update(scale, replicas);
+
         LOG.info(
                 "event=rescaled object=\"{}\" from={} to={} by=\"{}\" reason=\"{}\"",
                 scale.object().key(),

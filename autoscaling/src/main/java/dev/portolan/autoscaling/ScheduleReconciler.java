@@ -23,22 +23,18 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Carries out the ScalingSchedules of one pass. It keeps no state: the time says which rules are in
- * effect, and the status says which occurrence a workload has received.
+ * Carries out a ScalingSchedule. It keeps no state: the time says which rules are in effect, and
+ * the status says which occurrence a workload has received.
  */
 record ScheduleReconciler(AutoscalingLoop.Ports ports, ScaleWriter writer, Instant now) {
     private static final String READY = "Ready";
 
     /**
-     * @param active the rules that raise the bounds of the target, if that is an autoscaler
-     * @param status the status to write, if it has changed
-     */
-    record Result(List<ScalingSchedule.Rule> active, Optional<ObjectNode> status) {}
-
-    /**
+     * Returns the status to write, if it has changed.
+     *
      * @param sameTarget all schedules with this one's target
      */
-    Result reconcile(StoredObject object, List<String> sameTarget) throws InterruptedException {
+    Optional<ObjectNode> reconcile(StoredObject object, List<String> sameTarget) {
         ScalingSchedule schedule = ScalingSchedule.read(object.content());
         if (sameTarget.size() > 1) {
             return failed(
@@ -61,10 +57,10 @@ record ScheduleReconciler(AutoscalingLoop.Ports ports, ScaleWriter writer, Insta
                                 scale,
                                 occurrence.rule().replicas(),
                                 "rule " + occurrence.rule().name())) {
-                    return new Result(List.of(), Optional.empty());
+                    return Optional.empty();
                 }
             }
-            return new Result(List.of(), followed(object, schedule, active));
+            return followed(object, schedule, active);
         } catch (ScaleException e) {
             return failed(
                     object,
@@ -73,7 +69,7 @@ record ScheduleReconciler(AutoscalingLoop.Ports ports, ScaleWriter writer, Insta
         }
     }
 
-    private Result forAutoscaler(
+    private Optional<ObjectNode> forAutoscaler(
             StoredObject object, ScalingSchedule schedule, List<Occurrence> active) {
         Optional<StoredObject> autoscaler =
                 ports.store()
@@ -93,8 +89,7 @@ record ScheduleReconciler(AutoscalingLoop.Ports ports, ScaleWriter writer, Insta
                     schedule.target()
                             + " runs in the members, where a schedule cannot raise its bounds");
         }
-        return new Result(
-                active.stream().map(Occurrence::rule).toList(), followed(object, schedule, active));
+        return followed(object, schedule, active);
     }
 
     /**
@@ -145,7 +140,7 @@ record ScheduleReconciler(AutoscalingLoop.Ports ports, ScaleWriter writer, Insta
      * Leaves the last occurrence and generation as they are, so that the rule is applied once the
      * problem is solved.
      */
-    private Result failed(StoredObject object, String reason, String message) {
+    private Optional<ObjectNode> failed(StoredObject object, String reason, String message) {
         Optional<ObjectNode> status =
                 ifChanged(
                         object,
@@ -158,7 +153,7 @@ record ScheduleReconciler(AutoscalingLoop.Ports ports, ScaleWriter writer, Insta
                                 now.truncatedTo(ChronoUnit.SECONDS)));
         status.ifPresent(
                 _ -> ports.events().record(object, EventSink.Severity.Warning, reason, message));
-        return new Result(List.of(), status);
+        return status;
     }
 
     private static ObjectNode statusOf(StoredObject object) {

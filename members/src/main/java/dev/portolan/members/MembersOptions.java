@@ -16,7 +16,7 @@ import java.time.Duration;
  * @param resyncInterval the maximum time between full passes, even without watch events
  * @param probationPeriod the time after an outage during which a member's old pods do not count as
  *     ready in a move; covers Kubernetes' leader election (15 s) and node grace period (50 s)
- * @param autoscalingPeriod the time between two passes over all autoscalers and scaling schedules
+ * @param autoscalingPeriod the time between two runs of an autoscaler or a scaling schedule
  * @param maxConcurrentWrites the maximum number of writes in flight to one member
  */
 @RecordBuilder

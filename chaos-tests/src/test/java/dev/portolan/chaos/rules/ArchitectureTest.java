@@ -224,6 +224,8 @@ class ArchitectureTest {
         noClasses()
                 .that()
                 .implement("dev.portolan.controller.Reconciler")
+                .or()
+                .resideInAPackage(packagesOf("autoscaling"))
                 .should()
                 .dependOnClassesThat(
                         are(

@@ -1,5 +1,7 @@
 package dev.portolan.daemon.node;
 
+import com.google.common.base.Suppliers;
+
 import dev.portolan.api.SystemObjectInitializer;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.autoscaling.AutoscalingLoop;
@@ -159,8 +161,14 @@ final class LeaderLoops implements AutoCloseable {
                         control.leadership(),
                         telemetry.events(),
                         scales,
-                        () -> runningMembers.map(MembersRuntime::workloads).orElse(Map.of()),
-                        new ResourceMetricsReader(this::link, period.dividedBy(2)),
+                        // The autoscalers of one period run together, and share one view.
+                        Suppliers.memoizeWithExpiration(
+                                () ->
+                                        runningMembers
+                                                .map(MembersRuntime::workloads)
+                                                .orElse(Map.of()),
+                                period.dividedBy(10)),
+                        new ResourceMetricsReader(this::link, period.dividedBy(2))::read,
                         environment.clock());
         return AutoscalingLoop.of(ports, period);
     }

@@ -195,7 +195,7 @@ class MemberViewPortsIT {
         ResourceMetricsSource.MemberUsage usage = ports.metrics().usage(EDGE);
 
         assertThat(usage.nodes().getFirst().usage()).isEqualTo(new Usage(2_000_000_000L, 1L << 30));
-        assertThat(usage.pods().getFirst().containers())
+        assertThat(usage.pods().values().iterator().next().containers())
                 .containsExactly(Map.entry("main", new Usage(1_500_000, 3072)));
     }
 

@@ -9,10 +9,14 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.view.ResourceMetricsSource;
+import dev.portolan.model.view.ResourceMetricsSource.MemberUsage;
+import dev.portolan.model.view.ResourceMetricsSource.NodeUsage;
+import dev.portolan.model.view.ResourceMetricsSource.PodUsage;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -49,16 +53,15 @@ public final class ResourceMetricsReader implements ResourceMetricsSource {
     @Override
     public MemberUsage usage(ClusterName member) throws InterruptedException {
         try {
-            return recent.asMap().computeIfAbsent(member, this::startRead).get();
+            return read(member).get();
         } catch (ExecutionException e) {
-            throw e.getCause() instanceof MemberException failure
-                    ? failure
-                    : new MemberException(
-                            member,
-                            MemberException.Reason.REFUSED,
-                            "invalid metrics: " + e.getMessage(),
-                            e);
+            throw (MemberException) Objects.requireNonNull(e.getCause());
         }
+    }
+
+    /** As {@link #usage}, without blocking. Callers share the future, and must not cancel it. */
+    public CompletableFuture<MemberUsage> read(ClusterName member) {
+        return recent.asMap().computeIfAbsent(member, this::startRead);
     }
 
     /**
@@ -74,8 +77,15 @@ public final class ResourceMetricsReader implements ResourceMetricsSource {
                         MemberLink link = links.to(member);
                         Optional<MemberUsage> served = fromMetricsServer(link);
                         result.complete(served.isPresent() ? served.get() : fromKubelets(link));
-                    } catch (InterruptedException | RuntimeException e) {
+                    } catch (MemberException e) {
                         result.completeExceptionally(e);
+                    } catch (InterruptedException | RuntimeException e) {
+                        result.completeExceptionally(
+                                new MemberException(
+                                        member,
+                                        MemberException.Reason.REFUSED,
+                                        "invalid metrics: " + e,
+                                        e));
                     }
                 });
         return result;
@@ -131,7 +141,7 @@ public final class ResourceMetricsReader implements ResourceMetricsSource {
                 Future<MemberUsage> result = results.get(i);
                 if (result.state() == Future.State.SUCCESS) {
                     nodes.addAll(result.resultNow().nodes());
-                    pods.addAll(result.resultNow().pods());
+                    pods.addAll(result.resultNow().pods().values());
                 } else {
                     problems.add(
                             "no metrics from node "

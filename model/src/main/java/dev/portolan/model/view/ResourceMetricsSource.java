@@ -1,9 +1,13 @@
 package dev.portolan.model.view;
 
+import static java.util.stream.Collectors.toMap;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -23,11 +27,19 @@ public interface ResourceMetricsSource {
      *
      * @param problems the reasons why some nodes and their pods are missing
      */
-    record MemberUsage(List<NodeUsage> nodes, List<PodUsage> pods, List<String> problems) {
+    record MemberUsage(
+            List<NodeUsage> nodes, Map<ResourceKey, PodUsage> pods, List<String> problems) {
         public MemberUsage {
             nodes = List.copyOf(nodes);
-            pods = List.copyOf(pods);
+            pods = ImmutableCopy.of(pods);
             problems = List.copyOf(problems);
+        }
+
+        public MemberUsage(List<NodeUsage> nodes, List<PodUsage> pods, List<String> problems) {
+            this(
+                    nodes,
+                    pods.stream().collect(toMap(PodUsage::key, pod -> pod, (_, last) -> last)),
+                    problems);
         }
     }
 
@@ -47,6 +59,10 @@ public interface ResourceMetricsSource {
             Map<String, Usage> containers) {
         public PodUsage {
             containers = ImmutableCopy.of(containers);
+        }
+
+        ResourceKey key() {
+            return new ResourceKey(ResourceType.PODS, namespace, name);
         }
     }
 

@@ -135,13 +135,9 @@ final class MetricsHandler {
                                             member),
                                     root -> write(node, root)));
             answer.pods()
-                    .forEach(pod ->
+                    .forEach((key, pod) ->
                             samples.put(
-                                    QualifiedNames.qualify(
-                                            new ResourceKey(
-                                                    ResourceType.PODS, pod.namespace(), pod.name()),
-                                            member),
-                                    root -> write(pod, root)));
+                                    QualifiedNames.qualify(key, member), root -> write(pod, root)));
         });
         List<StoredObject> items = new ArrayList<>();
         for (ViewEntry subject : subjects) {
