@@ -236,7 +236,7 @@ final class LeaderLoops implements AutoCloseable {
                         store, members.port(), control.epochs(), placementDriver, events, clock);
         List<Controller<?>> controllers = new ArrayList<>(members.controllers());
         controllers.addAll(ReplicationControllers.of(volumes, environment.timing().replication()));
-        controllers.add(GlobalNameStatusController.of(store, clock));
+        controllers.add(GlobalNameStatusController.of(clock));
         controllers.add(telemetry.controllerPorts().failures().controller(store, clock));
         controllers.add(
                 RebalanceController.of(store, control.committer(), events, rebalanceAdvice, clock));

@@ -9,6 +9,7 @@ import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.controller.ControllerRuntime;
+import dev.portolan.controller.VirtualTimeDriver;
 import dev.portolan.discovery.names.GlobalNamesBuilder;
 import dev.portolan.dns.names.GlobalNameStatusController;
 import dev.portolan.dns.names.GlobalNameValidator;
@@ -35,9 +36,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
@@ -209,7 +212,7 @@ final class DnsNameOwnershipIT {
                 ControllerRuntime.start(
                         new ControllerRuntime.Ports(
                                 store, Leadership.always(new Term(1)), (_, _, _, _) -> {}),
-                        List.of(GlobalNameStatusController.of(store, () -> Instant.EPOCH)))) {
+                        List.of(GlobalNameStatusController.of(() -> Instant.EPOCH)))) {
             awaitStatus(loser, "False", "Conflict", "belongs to namespace z");
             awaitStatus(unreadable, "False", "Invalid");
             awaitStatus(tooManyMembers, "False", "at most 256");
@@ -217,6 +220,30 @@ final class DnsNameOwnershipIT {
             store.write(new Write.Delete(winner.key(), Optional.empty()));
             awaitStatus(loser, "True");
         }
+    }
+
+    @Test
+    void aChangeReconcilesOnlyTheObjectsThatWinOrLoseAName() {
+        StoredObject winner = create(dnsEndpoint("z", "x", "x.shared.org A 192.0.2.1"));
+        StoredObject loser = create(globalName("b", "x.shared.org"));
+        create(dnsEndpoint("b", "refused", "www.shared.org TXT x"));
+        Set<ResourceKey> queued = new HashSet<>();
+        var controller =
+                GlobalNameStatusController.of(() -> Instant.EPOCH)
+                        .withSubject(key -> {
+                            queued.add(key);
+                            return key;
+                        });
+        var driver =
+                new VirtualTimeDriver(store, new Term(1), (_, _, _, _) -> {}, List.of(controller));
+        driver.advance(Duration.ofMinutes(1));
+        queued.clear();
+
+        store.write(new Write.Delete(winner.key(), Optional.empty()));
+        driver.advance(Duration.ofMinutes(1));
+
+        assertThat(queued).containsExactlyInAnyOrder(winner.key(), loser.key());
+        awaitStatus(loser, "True");
     }
 
     private void awaitStatus(StoredObject object, String... fragments) {

@@ -6,18 +6,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.controller.Controller;
+import dev.portolan.controller.Listeners;
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
+import dev.portolan.discovery.names.GlobalNames;
 import dev.portolan.discovery.names.GlobalNamesBuilder;
 import dev.portolan.discovery.names.NameRefusal;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
-import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.resource.Write;
@@ -26,7 +26,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,35 +41,24 @@ import java.util.stream.Collectors;
  * <p>Name servers never read the condition, so a late or forged status changes no answer.
  */
 public final class GlobalNameStatusController implements Reconciler<ResourceKey> {
-    /** The key that stands for all names, since a change of one can free or take any other. */
-    private static final ResourceKey ALL_NAMES = ResourceKey.of(ResourceType.GLOBAL_NAMES, "*");
-
     private static final Duration BATCH_DELAY = Duration.ofSeconds(1);
-
-    /** The write limit per namespace and pass, so that one namespace cannot starve the others. */
-    private static final int MAX_WRITES_PER_NAMESPACE = 100;
 
     private record Status(long observedGeneration, List<Condition> conditions) {}
 
-    /** The inputs that determine an object's status. */
-    private record StatusInputs(Revision revision, List<NameRefusal> refusals) {}
-
-    private final GlobalNameValidator validator;
     private final InstantSource clock;
+    private final Listeners<ResourceKey> changedRefusals = new Listeners<>();
 
-    /** The inputs for which each object's status is known to be correct. */
-    private Map<ResourceKey, StatusInputs> upToDate = Map.of();
+    // All guarded by this. The objects are the versions that the builder has seen.
+    private final GlobalNamesBuilder builder = new GlobalNamesBuilder();
+    private final Map<ResourceKey, StoredObject> objects = new HashMap<>();
+    private GlobalNames names = GlobalNames.NONE;
 
-    private GlobalNameStatusController(ResourceStore store, InstantSource clock) {
-        this.validator = new GlobalNameValidator(store);
+    private GlobalNameStatusController(InstantSource clock) {
         this.clock = clock;
     }
 
-    public static Controller<ResourceKey> of(ResourceStore store, InstantSource clock) {
-        return Controller.of(
-                        "dns-names",
-                        PER_NAMESPACE,
-                        _ -> new GlobalNameStatusController(store, clock))
+    public static Controller<ResourceKey> of(InstantSource clock) {
+        return Controller.of("dns-names", PER_NAMESPACE, _ -> new GlobalNameStatusController(clock))
                 .withBatchDelay(BATCH_DELAY);
     }
 
@@ -80,35 +68,42 @@ public final class GlobalNameStatusController implements Reconciler<ResourceKey>
     }
 
     @Override
-    public void observe(WatchEvent event, Consumer<ResourceKey> enqueue) {
-        enqueue.accept(ALL_NAMES);
+    public synchronized void observe(WatchEvent event, Consumer<ResourceKey> enqueue) {
+        ResourceKey key = event.object().key();
+        if (event.type() == WatchEvent.Type.DELETED) {
+            builder.remove(key);
+            objects.remove(key);
+        } else {
+            builder.put(event.object());
+            objects.put(key, event.object());
+        }
+        enqueue.accept(key);
     }
 
-    /** The writes of a pass start the next one, which takes those beyond the limit. */
     @Override
-    public ReconcileResult reconcile(ResourceKey allNames) {
-        GlobalNameValidator.Snapshot snapshot = validator.snapshot();
-        Map<ResourceKey, StatusInputs> next = new HashMap<>();
-        Map<Namespace, Integer> counts = new HashMap<>();
-        List<Write> writes = new ArrayList<>();
-        for (StoredObject object : snapshot.objects()) {
-            ResourceKey key = object.key();
-            var inputs = new StatusInputs(object.revision(), snapshot.names().refusals(key));
-            if (inputs.equals(upToDate.get(key))
-                    || !GlobalNamesBuilder.CLAIM_TYPES.contains(key.type())) {
-                next.put(key, inputs);
-            } else if (counts.getOrDefault(key.namespace(), 0) < MAX_WRITES_PER_NAMESPACE) {
-                Document desired = withStatus(object, inputs.refusals(), clock.instant());
-                if (desired.isSameJson(object.content())) {
-                    next.put(key, inputs);
-                } else {
-                    counts.merge(key.namespace(), 1, Integer::sum);
-                    writes.add(Write.update(key, desired, object.revision()));
-                }
-            }
+    public List<ResourceStore.Subscription> subscribe(Consumer<ResourceKey> enqueue) {
+        return List.of(changedRefusals.add(enqueue));
+    }
+
+    /** Also queues the objects that have won or lost a name by the latest changes. */
+    @Override
+    public ReconcileResult reconcile(ResourceKey key) {
+        StoredObject object;
+        List<NameRefusal> refusals;
+        synchronized (this) {
+            GlobalNames before = names;
+            names = builder.build();
+            names.forEachChangedRefusal(before, changedRefusals::publish);
+            object = objects.get(key);
+            refusals = names.refusals(key);
         }
-        upToDate = next;
-        return ReconcileResult.write(writes);
+        if (object == null || !GlobalNamesBuilder.CLAIM_TYPES.contains(key.type())) {
+            return ReconcileResult.DONE;
+        }
+        Document desired = withStatus(object, refusals, clock.instant());
+        return desired.isSameJson(object.content())
+                ? ReconcileResult.DONE
+                : ReconcileResult.write(List.of(Write.update(key, desired, object.revision())));
     }
 
     private static Document withStatus(

@@ -30,9 +30,6 @@ public final class GlobalNameValidator {
     private final GlobalNamesBuilder builder = new GlobalNamesBuilder();
     private Map<ResourceKey, Revision> revisions = Map.of();
 
-    /** The stored objects, and the DNS names built from them. */
-    record Snapshot(GlobalNames names, List<StoredObject> objects) {}
-
     public GlobalNameValidator(ResourceStore store) {
         this.store = store;
     }
@@ -46,12 +43,15 @@ public final class GlobalNameValidator {
      * @throws dev.portolan.model.resource.StoreException if the store cannot be read
      */
     public List<NameRefusal> validate(ResourceKey key, Document content) {
-        List<NameRefusal> refusals = snapshot().names().review(key, content);
+        List<NameRefusal> refusals = currentNames().review(key, content);
         return refusals.isEmpty() ? syntaxErrors(key, content) : refusals;
     }
 
-    /** Lists the objects, and parses the ones that changed since the last call. */
-    synchronized Snapshot snapshot() {
+    /**
+     * Lists the objects, and parses the ones that changed since the last call. A watch could miss
+     * the previous write of the same client, such as the ZoneDelegation for its name.
+     */
+    private synchronized GlobalNames currentNames() {
         List<StoredObject> objects = new ArrayList<>();
         GlobalNamesBuilder.TYPES.forEach(type ->
                 objects.addAll(store.list(type, Namespace.NONE, ReadConsistency.LOCAL).items()));
@@ -66,7 +66,7 @@ public final class GlobalNameValidator {
                 .filter(key -> !current.containsKey(key))
                 .forEach(builder::remove);
         revisions = current;
-        return new Snapshot(builder.build(), objects);
+        return builder.build();
     }
 
     /**
