@@ -9,6 +9,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -30,11 +31,13 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -106,13 +109,36 @@ final class RetainedCopyMirror implements Reconciler<ResourceKey> {
         Optional<MemberCluster> member = findMember(key);
         if (member.isEmpty() || member.get().lacksApi(RetainedCopy.API)) {
             known.forEach(this::forget);
-        } else if (member.get().isReady()
-                && (!known.isEmpty()
-                        || members.mayHave(
-                                member.get().name(), ResourceType.RETAINED_COPIES, _ -> true))) {
+        } else if (member.get().isReady() && !isAtRest(member.get().name(), known)) {
             mirror(member.get().name(), known);
         }
         return member.isEmpty() ? ReconcileResult.DONE : ReconcileResult.after(interval);
+    }
+
+    /**
+     * Returns true if the member's watch shows the mirrored copies, and none of them needs an act.
+     */
+    private boolean isAtRest(ClusterName member, List<RetainedCopy> known) {
+        return members.cached(member, ResourceType.RETAINED_COPIES)
+                        .filter(cache ->
+                                Set.copyOf(read(cache.values(), member)).equals(Set.copyOf(known)))
+                        .isPresent()
+                && known.stream().noneMatch(this::isAbandoned)
+                && known.stream()
+                        .map(copy -> copy.group().namespace())
+                        .distinct()
+                        .allMatch(namespace -> reader.unfinishedOperations(namespace).isEmpty());
+    }
+
+    private static List<RetainedCopy> read(Collection<Document> objects, ClusterName member) {
+        return objects.stream()
+                .filter(object -> object.text("status", "member").equals(member.value()))
+                .map(RetainedCopy::read)
+                .toList();
+    }
+
+    private boolean isAbandoned(RetainedCopy copy) {
+        return copy.status().keepUntil().plus(ABANDONED_AFTER).isBefore(clock.instant());
     }
 
     private Optional<MemberCluster> findMember(ResourceKey key) {
@@ -124,14 +150,9 @@ final class RetainedCopyMirror implements Reconciler<ResourceKey> {
         Map<Namespace, List<RecoveryOperation>> operations = new HashMap<>();
         Map<String, RetainedCopy> unseen =
                 known.stream().collect(Collectors.toMap(RetainedCopy::name, copy -> copy));
-        List<RetainedCopy> found =
-                members
-                        .list(member, ResourceType.RETAINED_COPIES, Namespace.NONE, Map.of())
-                        .stream()
-                        .filter(object -> object.text("status", "member").equals(member.value()))
-                        .map(RetainedCopy::read)
-                        .toList();
-        for (RetainedCopy copy : withinLimit(found)) {
+        List<Document> found =
+                members.list(member, ResourceType.RETAINED_COPIES, Namespace.NONE, Map.of());
+        for (RetainedCopy copy : withinLimit(read(found, member))) {
             Optional<RetainedCopy> mirror = Optional.ofNullable(unseen.remove(copy.name()));
             var wanted =
                     new RetainedCopy.Spec(
@@ -142,7 +163,7 @@ final class RetainedCopyMirror implements Reconciler<ResourceKey> {
                                     operations.computeIfAbsent(
                                             copy.group().namespace(),
                                             reader::unfinishedOperations)));
-            if (copy.status().keepUntil().plus(ABANDONED_AFTER).isBefore(clock.instant())) {
+            if (isAbandoned(copy)) {
                 members.delete(member, copy.key(), term);
             } else if (mirror.isEmpty()) {
                 create(copy, clock.instant());

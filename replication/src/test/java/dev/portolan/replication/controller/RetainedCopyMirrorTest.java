@@ -1,0 +1,93 @@
+package dev.portolan.replication.controller;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.controller.VirtualTimeDriver;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.control.Term;
+import dev.portolan.model.fixture.MemberClusterFixture;
+import dev.portolan.model.placement.PlacementPreview;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.volume.RetainedCopy;
+import dev.portolan.replication.ReplicationOptions;
+import dev.portolan.replication.fake.BreakableStore;
+import dev.portolan.replication.fake.FakeEpochs;
+import dev.portolan.replication.fake.FakeVolumeMember;
+import dev.portolan.replication.fake.FakeVolumeMemberPort;
+
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+final class RetainedCopyMirrorTest {
+    private static final ClusterName FRA = new ClusterName("fra");
+    private static final RetainedCopy COPY =
+            new RetainedCopy(
+                    "db",
+                    RetainedCopy.Spec.NONE,
+                    new RetainedCopy.Status(FRA, "", "shop/db/data", List.of(), 1, Instant.EPOCH));
+
+    @AutoClose private final BreakableStore store = new BreakableStore();
+    private final FakeVolumeMember fra = new FakeVolumeMember(Path.of("unused"));
+    private VirtualTimeDriver driver;
+
+    @BeforeEach
+    void mirrorACopy() {
+        store.put(MemberCluster.key(FRA), MemberClusterFixture.aCluster("fra").document());
+        fra.createRetainedCopy(COPY);
+        var ports =
+                new ReplicationControllers.Ports(
+                        store,
+                        new FakeVolumeMemberPort(Map.of(FRA, fra)),
+                        new FakeEpochs(),
+                        _ -> new PlacementPreview.NotSelected("no policy"),
+                        (_, _, _, _) -> {},
+                        () -> Instant.EPOCH.plus(driver.elapsed()));
+        driver =
+                new VirtualTimeDriver(
+                        store,
+                        new Term(1),
+                        ports.events(),
+                        ReplicationControllers.of(ports, ReplicationOptions.DEFAULTS));
+        driver.advance(Duration.ofMinutes(1));
+        fra.reads().set(0);
+    }
+
+    @Test
+    void aMirroredCopyCausesNoRequestUntilItIsAbandoned() {
+        driver.advance(Duration.ofHours(1));
+        assertThat(mirror()).isPresent();
+        assertThat(fra.reads()).hasValue(0);
+
+        driver.skip(Duration.ofDays(1));
+        driver.advance(Duration.ZERO);
+        assertThat(fra.reads()).hasPositiveValue();
+    }
+
+    @Test
+    void aPurgeReachesTheMemberAndItsEndComesBack() {
+        store.put(
+                COPY.key(),
+                mirror().orElseThrow().edit(root -> root.withObject("/spec").put("purge", true)));
+        driver.advance(Duration.ofSeconds(1));
+        assertThat(fra.listRetainedCopies().getFirst().spec().purge()).isTrue();
+
+        fra.deleteRetainedCopy(COPY.name());
+        driver.advance(ReplicationOptions.DEFAULTS.statusInterval());
+        assertThat(mirror()).isEmpty();
+    }
+
+    private Optional<Document> mirror() {
+        return store.get(COPY.key(), ReadConsistency.LOCAL).map(StoredObject::content);
+    }
+}
