@@ -85,6 +85,10 @@ class SimulatedMembersIT {
             join(member);
             member.install(new MemberAgentProgram(InstantSource.system()));
         }
+        startRuntime(MembersOptions.DEMO);
+    }
+
+    private void startRuntime(MembersOptions options) {
         runtime =
                 MembersRuntime.start(
                         new ControllerRuntime.Ports(
@@ -99,7 +103,7 @@ class SimulatedMembersIT {
                                                         + message)),
                         federation,
                         MemberWriteObserver.NONE,
-                        MembersOptions.DEMO,
+                        options,
                         new FederationUid("the-federation"),
                         InstantSource.system());
         await().atMost(AWAIT_TIMEOUT)
@@ -180,6 +184,37 @@ class SimulatedMembersIT {
         await().atMost(AWAIT_TIMEOUT).until(() -> cluster(FRANKFURT).isReady());
         await().atMost(AWAIT_TIMEOUT)
                 .until(() -> template().at("status", "readyReplicas").asInt() == 3);
+    }
+
+    @Test
+    void aMemberThatHangsDelaysNoOther() throws InterruptedException {
+        // Within this test no request times out, so the paused member keeps its only worker.
+        Duration never = Duration.ofMinutes(10);
+        runtime.close();
+        startRuntime(
+                MembersOptions.DEMO
+                        .withHeartbeatTimeout(never)
+                        .withRequestTimeout(never)
+                        .withMaxConcurrentWrites(1));
+        String shares =
+                """
+                {"cluster": "aws-frankfurt", "replicas": %1$d}, {"cluster": "gcp-london", "replicas": %1$d}
+                """;
+        put(ResourceType.DEPLOYMENTS, deployment());
+        place(shares.formatted(1));
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> template().at("status", "readyReplicas").asInt() == 2);
+
+        fleet.member(FRANKFURT).pause();
+
+        for (int share : List.of(2, 3)) {
+            place(shares.formatted(share));
+            await().atMost(AWAIT_TIMEOUT).until(() -> readyReplicas(LONDON) == share);
+        }
+        assertThat(readyReplicas(FRANKFURT)).isOne();
+        assertThat(cluster(FRANKFURT).isReady()).isTrue();
+        fleet.member(FRANKFURT).resume();
+        await().atMost(AWAIT_TIMEOUT).until(() -> readyReplicas(FRANKFURT) == 3);
     }
 
     @Test
