@@ -140,8 +140,9 @@ class CliKubeconfigIT {
                         directory.resolve("plugin"),
                         """
                         #!/bin/sh
-                        echo "a note on stderr is no credential" >&2
-                        case $KUBERNETES_EXEC_INFO in *certificate-authority-data*) cat "${0%/*}/$1.$SUFFIX";; esac
+                        # A separate stderr is that of the build, so write only to one that joins stdout.
+                        [ /dev/fd/2 -ef /dev/fd/1 ] && echo "a note on stderr is no credential" >&2
+                        case $KUBERNETES_EXEC_INFO in *certificate-authority-data*) cat "${0%/*}/$1.$SUFFIX" 2>/dev/null;; esac
                         """);
         assertThat(plugin.toFile().setExecutable(true)).isTrue();
     }
