@@ -1,4 +1,8 @@
-/** Simulation scenarios under many seeds, and tests that the invariant checks detect bugs. */
+/**
+ * Deterministic simulation of placement, on one thread and in virtual time. The real state machine,
+ * scheduling loop and scheduler run against modelled member clusters under seeded faults. The same
+ * seed always gives the same history.
+ */
 @NullMarked
 package dev.portolan.chaos.simulation;
 
