@@ -4,8 +4,7 @@ package dev.portolan.simulator;
  * A program, such as an agent, that runs inside a simulated member cluster.
  *
  * <p>Implementations bind outgoing connections to the member's address. To be paused with the
- * member, they call {@link SimulatedCluster#awaitRunning} or work inside {@link
- * SimulatedCluster#runStep}.
+ * member, they call {@link SimulatedCluster#awaitRunning}.
  */
 public interface MemberProgram {
     /** Starts the program. Called again after each restart of the member. */

@@ -275,11 +275,6 @@ public final class SimulatedCluster implements AutoCloseable {
         pauseLock.awaitRunning();
     }
 
-    /** Waits until the member is running, then runs a unit of work that a pause waits for. */
-    public void runStep(Runnable step) throws InterruptedException {
-        pauseLock.runStep(step);
-    }
-
     /**
      * Suspends all work between two steps and freezes the member's connections. Clocks keep
      * running.

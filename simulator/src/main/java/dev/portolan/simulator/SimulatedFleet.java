@@ -25,13 +25,10 @@ import java.util.random.RandomGenerator;
 public final class SimulatedFleet implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
-    private final SimulatedFleetSpec spec;
     private final SimulatedNetwork network;
     private final List<SimulatedCluster> members;
 
-    private SimulatedFleet(
-            SimulatedFleetSpec spec, SimulatedNetwork network, List<SimulatedCluster> members) {
-        this.spec = spec;
+    private SimulatedFleet(SimulatedNetwork network, List<SimulatedCluster> members) {
         this.network = network;
         this.members = List.copyOf(members);
     }
@@ -77,11 +74,7 @@ public final class SimulatedFleet implements AutoCloseable {
             throw new IllegalStateException(
                     "cannot start the simulated fleet: " + e.getMessage(), e);
         }
-        return new SimulatedFleet(spec, network, started);
-    }
-
-    public SimulatedFleetSpec spec() {
-        return spec;
+        return new SimulatedFleet(network, started);
     }
 
     /** Returns the members in the order of the spec. */

@@ -13,14 +13,9 @@ public final class ResponseJson {
     private ResponseJson() {}
 
     /**
-     * Returns the object with its resourceVersion. Only the root and {@code metadata} are copied;
-     * do not modify deeper nodes.
+     * Returns the object with the given resourceVersion, such as that of a deletion. Only the root
+     * and {@code metadata} are copied; do not modify deeper nodes.
      */
-    public static ObjectNode render(StoredObject object) {
-        return renderAt(object, object.revision());
-    }
-
-    /** Like {@link #render}, but with the given resourceVersion, such as that of a deletion. */
     public static ObjectNode renderAt(StoredObject object, Revision revision) {
         ObjectNode root = newObject();
         root.setAll((ObjectNode) object.content().node());

@@ -46,10 +46,6 @@ public final class CelProgram {
         this.functions = functions;
     }
 
-    public String text() {
-        return text;
-    }
-
     /**
      * Returns the type that the check inferred, or {@link ValueType#DYN} if there is no such type.
      */

@@ -13,23 +13,16 @@ public final class MemberException extends RuntimeException {
         FENCED
     }
 
-    private final ClusterName member;
     private final Reason reason;
 
     public MemberException(ClusterName member, Reason reason, String message) {
         super(member + ": " + message);
-        this.member = member;
         this.reason = reason;
     }
 
     public MemberException(ClusterName member, Reason reason, String message, Throwable cause) {
         super(member + ": " + message, cause);
-        this.member = member;
         this.reason = reason;
-    }
-
-    public ClusterName member() {
-        return member;
     }
 
     public Reason reason() {

@@ -43,10 +43,6 @@ public record MirrorRecord(
         }
     }
 
-    public List<String> claims() {
-        return volumes.stream().map(Volume::claim).toList();
-    }
-
     public List<String> handles() {
         return volumes.stream().map(Volume::handle).toList();
     }

@@ -61,11 +61,6 @@ public final class PodJournalWriter implements AutoCloseable {
         return permit;
     }
 
-    /** Returns the sequence number of the last line. */
-    public long sequence() {
-        return sequence;
-    }
-
     /** Returns the number of writes that the gate denied. */
     public long deniedCount() {
         return deniedCount;

@@ -25,10 +25,6 @@ public final class MatchedRequest {
         this.context = context;
     }
 
-    public AdmissionRequest request() {
-        return request;
-    }
-
     public JsonNode object() {
         return toMatchedVersion(request.object().get());
     }

@@ -186,8 +186,7 @@ class CommandProposerTest {
             return appliedIndex();
         }
 
-        @Override
-        public LogIndex appliedIndex() {
+        private LogIndex appliedIndex() {
             return new LogIndex(appended.size());
         }
 

@@ -211,10 +211,6 @@ public final class Zone {
         return apex;
     }
 
-    RecordSet soaSet() {
-        return soa;
-    }
-
     /**
      * Returns the SOA for negative responses, with its TTL capped at the SOA minimum (RFC 2308 §3).
      */

@@ -160,11 +160,6 @@ public final class AtomixCommandLog implements DurableLog {
         return calls.readIndex(timeout);
     }
 
-    @Override
-    public LogIndex appliedIndex() {
-        return new LogIndex(appliedIndex.get());
-    }
-
     /** Completes at once with index 0, because Atomix applies nothing until it has a leader. */
     @Override
     public CompletableFuture<LogIndex> whenReplayed() {

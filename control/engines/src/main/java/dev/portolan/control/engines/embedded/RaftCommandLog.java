@@ -214,11 +214,6 @@ public final class RaftCommandLog implements DurableLog, RaftAdmin {
     }
 
     @Override
-    public LogIndex appliedIndex() {
-        return new LogIndex(applied.get());
-    }
-
-    @Override
     public Leadership leadership() {
         return leadership;
     }

@@ -154,8 +154,7 @@ public final class EtcdCommandLog implements DurableLog {
         throw new StoreException(Reason.CLOSED, "the log is closed");
     }
 
-    @Override
-    public LogIndex appliedIndex() {
+    private LogIndex appliedIndex() {
         return new LogIndex(session.position().index());
     }
 

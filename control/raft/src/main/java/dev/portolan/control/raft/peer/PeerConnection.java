@@ -296,7 +296,7 @@ final class PeerConnection {
         byte[] payload = readPayload(in, request);
         var _ =
                 route.handler()
-                        .apply(node, payload)
+                        .apply(payload)
                         .whenComplete((reply, error) -> {
                             if (error != null) {
                                 LOG.warn(

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The registry of request handlers and one-way listeners, by message kind. Thread-safe. */
 final class PeerMessageHandlers {
@@ -18,14 +18,12 @@ final class PeerMessageHandlers {
     private volatile Consumer<NodeName> partialMessageListener = sender -> {};
 
     /** A handler, which throws {@link WireFormatException} for an invalid request. */
-    record RequestRoute(
-            MessageKind kind, BiFunction<NodeName, byte[], CompletableFuture<byte[]>> handler) {}
+    record RequestRoute(MessageKind kind, Function<byte[], CompletableFuture<byte[]>> handler) {}
 
     /** A listener, which throws {@link WireFormatException} for an invalid message. */
     record OneWayRoute(MessageKind kind, BiConsumer<NodeName, byte[]> listener) {}
 
-    void addRequestHandler(
-            MessageKind kind, BiFunction<NodeName, byte[], CompletableFuture<byte[]>> handler) {
+    void addRequestHandler(MessageKind kind, Function<byte[], CompletableFuture<byte[]>> handler) {
         if (requestRoutes.put(kind.code(), new RequestRoute(kind, handler)) != null) {
             throw new IllegalStateException("two handlers for messages of kind " + kind.code());
         }

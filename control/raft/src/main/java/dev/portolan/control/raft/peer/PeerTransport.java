@@ -23,7 +23,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -157,12 +156,6 @@ public final class PeerTransport implements AutoCloseable {
      *     It throws {@code WireFormatException} for an invalid request, which closes the connection
      */
     public void handle(MessageKind kind, Function<byte[], CompletableFuture<byte[]>> handler) {
-        handlers.addRequestHandler(kind, (caller, request) -> handler.apply(request));
-    }
-
-    /** Registers a request handler that also receives the sender's name. */
-    public void handle(
-            MessageKind kind, BiFunction<NodeName, byte[], CompletableFuture<byte[]>> handler) {
         handlers.addRequestHandler(kind, handler);
     }
 

@@ -34,9 +34,6 @@ public interface CommandLog extends AutoCloseable {
      */
     LogIndex readIndex(Duration timeout);
 
-    /** Returns the last index applied on this node. */
-    LogIndex appliedIndex();
-
     /**
      * Returns this node's leadership. A node counts as leader only after it has applied an entry of
      * its own term.

@@ -59,10 +59,6 @@ public final class SnapshotArchive implements AutoCloseable {
         }
     }
 
-    public SnapshotManifest manifest() {
-        return reader.manifest();
-    }
-
     /**
      * Returns a stream of the content. Each chunk is verified before it is returned, and the digest
      * at the end of the stream; a mismatch throws {@link SnapshotException}.

@@ -80,13 +80,6 @@ public final class MemoryCommandLog implements CommandLog {
     }
 
     @Override
-    public LogIndex appliedIndex() {
-        synchronized (group) {
-            return new LogIndex(applied);
-        }
-    }
-
-    @Override
     public Leadership leadership() {
         return new Leadership() {
             @Override
