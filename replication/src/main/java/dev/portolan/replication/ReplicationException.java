@@ -5,8 +5,6 @@ package dev.portolan.replication;
  * operation and the object.
  */
 public final class ReplicationException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     public ReplicationException(String message) {
         super(message);
     }

@@ -10,8 +10,6 @@ public final class ThrottledException extends RuntimeException {
     /** The delay before a rejection is sent, which slows down clients that retry immediately. */
     public static final Duration RESPONSE_DELAY = Duration.ofSeconds(1);
 
-    private static final long serialVersionUID = 1L;
-
     private final int retryAfterSeconds;
 
     ThrottledException(String reason, int retryAfterSeconds) {

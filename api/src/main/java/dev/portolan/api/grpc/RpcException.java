@@ -7,8 +7,6 @@ import dev.portolan.api.protocol.ApiException;
  * status code.
  */
 public final class RpcException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     /** The category of the error. {@link GrpcStatusMapper} maps it to a gRPC status code. */
     public enum Reason {
         /** The request is malformed, or fails validation or admission. */

@@ -4,8 +4,6 @@ import dev.portolan.model.placement.Plan;
 
 /** Thrown when an all-or-nothing request cannot place every replica. Nothing has been stored. */
 public final class UnplacedReplicasException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     private final transient Plan plan;
 
     public UnplacedReplicasException(Plan plan) {

@@ -2,8 +2,6 @@ package dev.portolan.api.protocol;
 
 /** The rejection of an API request, with the Status to send to the client. */
 public final class ApiException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     private final transient FailureStatus status;
 
     public ApiException(FailureStatus status) {

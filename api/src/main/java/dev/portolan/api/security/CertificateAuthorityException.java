@@ -5,8 +5,6 @@ package dev.portolan.api.security;
  * names the file, if there is one.
  */
 public final class CertificateAuthorityException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     public CertificateAuthorityException(String message) {
         super(message);
     }

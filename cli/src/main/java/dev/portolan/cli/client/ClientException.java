@@ -4,8 +4,6 @@ import java.util.Objects;
 
 /** An expected failure of a command. The command line prints its message without a stack trace. */
 public final class ClientException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     /** The kind of a failure, which tells whether the request can have had an effect. */
     public enum Reason {
         /** The input is invalid, or the server rejected the request. */

@@ -2,8 +2,6 @@ package dev.portolan.compat.migrate;
 
 /** A refusal of a migration's input as a whole. The message says what would be right. */
 public final class MigrationException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     MigrationException(String message) {
         super(message);
     }

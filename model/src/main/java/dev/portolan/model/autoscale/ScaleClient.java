@@ -14,8 +14,6 @@ public interface ScaleClient {
 
     /** A refusal, with the API server's message. */
     final class ScaleException extends Exception {
-        private static final long serialVersionUID = 1L;
-
         public ScaleException(String message) {
             super(message);
         }

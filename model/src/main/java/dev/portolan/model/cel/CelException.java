@@ -7,8 +7,6 @@ import dev.portolan.model.resource.MessageText;
  * of the expression. It has no stack trace, because errors are ordinary values in CEL.
  */
 public sealed class CelException extends RuntimeException permits CelException.BudgetExceeded {
-    private static final long serialVersionUID = 1;
-
     public CelException(String message) {
         super(MessageText.abbreviate(message), null, false, false);
     }
@@ -19,8 +17,6 @@ public sealed class CelException extends RuntimeException permits CelException.B
 
     /** An evaluation that was stopped by its {@link CelBudget}. No operator absorbs this error. */
     public static final class BudgetExceeded extends CelException {
-        private static final long serialVersionUID = 1;
-
         BudgetExceeded(String message) {
             super(message);
         }

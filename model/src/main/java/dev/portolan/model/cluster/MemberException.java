@@ -2,8 +2,6 @@ package dev.portolan.model.cluster;
 
 /** A failed request to a member cluster. */
 public final class MemberException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     public enum Reason {
         /** The request timed out, the connection failed, or the member is unknown. */
         UNREACHABLE,

@@ -2,8 +2,6 @@ package dev.portolan.model.net;
 
 /** A certificate or key is unusable. The message names its source and never quotes it. */
 public final class PemException extends IllegalArgumentException {
-    private static final long serialVersionUID = 1L;
-
     PemException(String message) {
         super(message);
     }

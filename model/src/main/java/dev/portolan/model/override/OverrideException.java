@@ -4,7 +4,6 @@ import dev.portolan.model.resource.MessageText;
 
 /** A change cannot be applied to an object. The message is for the author of the rule. */
 public final class OverrideException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
     private static final int MAX_CHARACTERS = 512;
 
     OverrideException(String message) {

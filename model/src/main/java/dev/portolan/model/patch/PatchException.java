@@ -9,7 +9,6 @@ import java.util.function.Supplier;
  * a result value.
  */
 public final class PatchException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
     private final PatchResult.Reason reason;
 
     private PatchException(PatchResult.Reason reason, String message) {

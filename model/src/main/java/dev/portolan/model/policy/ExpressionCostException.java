@@ -4,8 +4,6 @@ package dev.portolan.model.policy;
  * A CEL expression was not evaluated because it costs too much. Its result is unknown, not false.
  */
 public final class ExpressionCostException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     ExpressionCostException(String message) {
         super(message);
     }

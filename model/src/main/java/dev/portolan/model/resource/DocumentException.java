@@ -5,7 +5,6 @@ package dev.portolan.model.resource;
  * the problem.
  */
 public final class DocumentException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
     private final String field;
     private final String problem;
 

@@ -2,8 +2,6 @@ package dev.portolan.model.resource;
 
 /** A failed or timed-out operation of the {@link ResourceStore}. */
 public final class StoreException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     /** The cause of the failure, which determines whether a retry is safe. */
     public enum Reason {
         /** No leader or quorum was available in time. The operation had no effect. */

@@ -7,8 +7,6 @@ public final class OverrideFailure extends RuntimeException {
     /** The reason of the event, and of the Placement's condition {@code Applied}. */
     public static final String REASON = "OverrideFailed";
 
-    private static final long serialVersionUID = 1L;
-
     OverrideFailure(OverrideResult.Failed failed) {
         super(failed.message(), null, false, false);
     }

@@ -318,8 +318,6 @@ public final class CopyComparison {
 
     /** A refusal to compare, because the copies would take too much memory. */
     public static final class TooLargeException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
         private TooLargeException(String message) {
             super(message);
         }

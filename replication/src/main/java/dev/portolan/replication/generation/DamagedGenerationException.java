@@ -4,8 +4,6 @@ import java.io.IOException;
 
 /** Corruption of a generation. Any other {@link IOException} says nothing about its content. */
 public final class DamagedGenerationException extends IOException {
-    private static final long serialVersionUID = 1;
-
     DamagedGenerationException(String message) {
         super(message);
     }

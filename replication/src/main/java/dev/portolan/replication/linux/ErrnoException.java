@@ -19,8 +19,6 @@ public final class ErrnoException extends IOException {
     private static final int ENOSPC = 28;
     private static final int EDQUOT = 122;
 
-    private static final long serialVersionUID = 1L;
-
     private final int errno;
 
     ErrnoException(String operation, String path, int errno) {

@@ -4,8 +4,6 @@ import java.io.IOException;
 
 /** The receiver's refusal of a snapshot transfer. The message is the reason that it sends. */
 final class TransferRefusedException extends IOException {
-    private static final long serialVersionUID = 1L;
-
     private final FrameType type;
 
     TransferRefusedException(String reason) {

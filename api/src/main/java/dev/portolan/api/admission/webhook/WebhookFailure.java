@@ -4,8 +4,6 @@ import dev.portolan.model.resource.MessageText;
 
 /** A call that gave no valid AdmissionReview. The webhook's failure policy decides what follows. */
 final class WebhookFailure extends Exception {
-    private static final long serialVersionUID = 1;
-
     private WebhookFailure(String message) {
         super(MessageText.abbreviate(message), null, false, false);
     }

@@ -29,8 +29,6 @@ public final class WorkBudget {
 
     /** The failure of work that exceeds its budget. */
     public static final class ExceededException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
         ExceededException(String message) {
             super(message);
         }

@@ -251,8 +251,6 @@ final class DynamicControlCluster implements ControlCluster {
 
     /** Passes a refusal from the Raft thread to the caller. */
     private static final class DeniedException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
         private final transient Refused refusal;
 
         DeniedException(Refused refusal) {

@@ -2,8 +2,6 @@ package dev.portolan.dns.expression;
 
 /** Thrown when an expression fails to compile, or fails to evaluate for a query. */
 public final class ExpressionException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     /**
      * Creates an evaluation error. The stack trace is omitted because this can happen on every
      * query.

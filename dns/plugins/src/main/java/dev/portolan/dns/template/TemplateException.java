@@ -2,8 +2,6 @@ package dev.portolan.dns.template;
 
 /** Thrown when a Go template fails to parse, or fails to execute for a query. */
 public final class TemplateException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     /**
      * Creates an execution error. The Java stack trace is omitted because it says nothing about the
      * template.

@@ -5,7 +5,6 @@ import java.util.stream.Collectors;
 
 /** Thrown if a Corefile is invalid. Lists all errors that were found. */
 public final class CorefileException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
     private final transient List<CorefileProblem> problems;
 
     public CorefileException(List<CorefileProblem> problems) {

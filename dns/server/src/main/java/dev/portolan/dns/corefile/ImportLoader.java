@@ -25,8 +25,6 @@ final class ImportLoader {
 
     /** Thrown if an import fails. The message is shown to the author of the Corefile. */
     static final class ImportException extends Exception {
-        private static final long serialVersionUID = 1L;
-
         ImportException(String message) {
             super(message);
         }

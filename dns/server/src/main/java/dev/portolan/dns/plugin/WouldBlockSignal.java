@@ -6,8 +6,6 @@ package dev.portolan.dns.plugin;
  * do not treat it as a failure.
  */
 public final class WouldBlockSignal extends Error {
-    private static final long serialVersionUID = 1L;
-
     public WouldBlockSignal() {
         super("the query would block an I/O thread", null, false, false);
     }

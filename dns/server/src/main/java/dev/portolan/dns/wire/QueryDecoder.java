@@ -47,8 +47,6 @@ public final class QueryDecoder {
     }
 
     private static final class MalformedException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
         private MalformedException() {
             super("malformed", null, false, false);
         }

@@ -4,8 +4,6 @@ import java.io.IOException;
 
 /** Thrown if records do not form a valid zone, or a change does not apply to it. */
 public final class ZoneException extends IOException {
-    private static final long serialVersionUID = 1L;
-
     ZoneException(String message) {
         super(message);
     }

@@ -13,8 +13,6 @@ import javax.net.ssl.SSLException;
 
 /** A failure that leaves this node's state intact, so that it can try etcd again. */
 final class EtcdException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     enum Kind {
         /** There is no answer, or a stale one. A write may have taken effect. */
         UNAVAILABLE,

@@ -5,8 +5,6 @@ package dev.portolan.control.engines.leader;
  * committed.
  */
 public final class LeadershipLostException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     public LeadershipLostException(String cause) {
         super("leadership was lost while the command was in flight: " + cause);
     }

@@ -5,8 +5,6 @@ package dev.portolan.control.engines.leader;
  * retried.
  */
 public final class NotLeaderException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     public NotLeaderException() {
         super("this node is not the leader");
     }

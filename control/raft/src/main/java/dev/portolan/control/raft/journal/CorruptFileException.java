@@ -5,8 +5,6 @@ package dev.portolan.control.raft.journal;
  * check.
  */
 final class CorruptFileException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     private final String problem;
 
     CorruptFileException(String problem) {

@@ -371,8 +371,6 @@ public final class PeerTransport implements AutoCloseable {
 
     /** Signals that a request never reached the peer, so it is safe to retry. */
     public static final class NotSentException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
         NotSentException(String message) {
             super(message);
         }

@@ -2,8 +2,6 @@ package dev.portolan.control.raft.wire;
 
 /** Thrown when bytes from a peer or a file cannot be decoded. */
 public final class WireFormatException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     public WireFormatException(String message) {
         super(message);
     }

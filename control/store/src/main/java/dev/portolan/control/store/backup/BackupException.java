@@ -5,8 +5,6 @@ package dev.portolan.control.store.backup;
  * remedy.
  */
 public final class BackupException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     public BackupException(String message) {
         super(message);
     }

@@ -4,8 +4,6 @@ package dev.portolan.control.store.encryption;
  * A key is missing, wrong or unreadable. The message names the file and the remedy, and no secret.
  */
 public final class EncryptionException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     public EncryptionException(String message) {
         super(message);
     }

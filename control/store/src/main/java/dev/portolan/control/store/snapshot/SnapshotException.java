@@ -5,8 +5,6 @@ package dev.portolan.control.store.snapshot;
  * remedy.
  */
 public final class SnapshotException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     public SnapshotException(String message) {
         super(message);
     }

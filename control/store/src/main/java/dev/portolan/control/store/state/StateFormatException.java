@@ -5,8 +5,6 @@ package dev.portolan.control.store.state;
  * version.
  */
 public final class StateFormatException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     public StateFormatException(String message) {
         super(message);
     }
