@@ -213,6 +213,12 @@
       </dependency>
       <dependency>
         <groupId>dev.portolan</groupId>
+        <artifactId>portolan-discovery</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>dev.portolan</groupId>
         <artifactId>portolan-dns-server</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>

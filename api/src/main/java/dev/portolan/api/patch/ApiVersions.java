@@ -33,29 +33,4 @@ public interface ApiVersions {
     default ObjectNode emptyObject(String apiVersion) {
         return JsonNodeFactory.instance.objectNode();
     }
-
-    /** Returns versions that all have the same schema, and ignore nothing. */
-    static ApiVersions identical(Schema schema) {
-        return new ApiVersions() {
-            @Override
-            public Schema schemaOf(String apiVersion) {
-                return schema;
-            }
-
-            @Override
-            public String layoutOf(String apiVersion) {
-                return "";
-            }
-
-            @Override
-            public JsonNode convert(JsonNode object, String from, String to) {
-                return object;
-            }
-
-            @Override
-            public List<List<String>> ignoredFields(String apiVersion) {
-                return List.of();
-            }
-        };
-    }
 }

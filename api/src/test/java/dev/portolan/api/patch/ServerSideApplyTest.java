@@ -45,8 +45,7 @@ class ServerSideApplyTest {
 
     private static ApplyResult apply(
             Optional<Document> live, Document config, FieldManager manager) {
-        return ServerSideApply.apply(
-                ApiVersions.identical(DEPLOYMENT), live, config, manager, false, NOON);
+        return ServerSideApply.apply(identical(DEPLOYMENT), live, config, manager, false, NOON);
     }
 
     private static List<String> ownedPaths(Document object, String manager) {
@@ -112,7 +111,7 @@ class ServerSideApplyTest {
         Document forced =
                 assertApplied(
                         ServerSideApply.apply(
-                                ApiVersions.identical(DEPLOYMENT),
+                                identical(DEPLOYMENT),
                                 Optional.of(live),
                                 deployment("", "\"replicas\": 5"),
                                 BOB,
@@ -166,7 +165,7 @@ class ServerSideApplyTest {
                 assertApplied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
         ApplyResult again =
                 ServerSideApply.apply(
-                        ApiVersions.identical(DEPLOYMENT),
+                        identical(DEPLOYMENT),
                         Optional.of(live),
                         deployment("", "\"replicas\": 2"),
                         ALICE,
@@ -181,8 +180,7 @@ class ServerSideApplyTest {
                 assertApplied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
         Document scaled = live.edit(root -> root.withObject("/spec").put("replicas", 7));
         Document updated =
-                ServerSideApply.update(
-                        ApiVersions.identical(DEPLOYMENT), Optional.of(live), scaled, BOB, NOON);
+                ServerSideApply.update(identical(DEPLOYMENT), Optional.of(live), scaled, BOB, NOON);
         assertThat(ownedPaths(updated, "alice")).isEmpty();
         assertThat(ownedPaths(updated, "bob")).containsExactly(".spec.replicas");
         ApplyResult result = apply(Optional.of(updated), deployment("", "\"replicas\": 2"), ALICE);
@@ -201,7 +199,7 @@ class ServerSideApplyTest {
         Document status = live.edit(root -> root.withObject("/status").put("readyReplicas", 2));
         Document updated =
                 ServerSideApply.update(
-                        ApiVersions.identical(DEPLOYMENT),
+                        identical(DEPLOYMENT),
                         Optional.of(live),
                         status,
                         new FieldManager("alice", "status"),
@@ -224,7 +222,7 @@ class ServerSideApplyTest {
         Document config = deployment("", "\"replicas\": 2");
         Document live =
                 ServerSideApply.update(
-                        ApiVersions.identical(DEPLOYMENT),
+                        identical(DEPLOYMENT),
                         Optional.empty(),
                         config.edit(root ->
                                 root.withObject("/metadata/annotations")
@@ -245,8 +243,7 @@ class ServerSideApplyTest {
                 assertApplied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
         Document reset = live.edit(root -> root.withObject("/metadata").putArray("managedFields"));
         Document updated =
-                ServerSideApply.update(
-                        ApiVersions.identical(DEPLOYMENT), Optional.of(live), reset, BOB, NOON);
+                ServerSideApply.update(identical(DEPLOYMENT), Optional.of(live), reset, BOB, NOON);
         assertThat(updated.has("metadata", "managedFields")).isFalse();
     }
 
@@ -254,18 +251,14 @@ class ServerSideApplyTest {
     void mergesTheOldestOfManyUpdaters() {
         Document object =
                 ServerSideApply.update(
-                        ApiVersions.identical(DEPLOYMENT),
-                        Optional.empty(),
-                        deployment("", ""),
-                        ALICE,
-                        NOON);
+                        identical(DEPLOYMENT), Optional.empty(), deployment("", ""), ALICE, NOON);
         for (int i = 0; i < 30; i++) {
             int n = i;
             Document next =
                     object.edit(root -> root.withObject("/metadata/labels").put("l" + n, "x"));
             object =
                     ServerSideApply.update(
-                            ApiVersions.identical(DEPLOYMENT),
+                            identical(DEPLOYMENT),
                             Optional.of(object),
                             next,
                             FieldManager.of("updater-" + i),
@@ -290,5 +283,30 @@ class ServerSideApplyTest {
                         invalid ->
                                 assertThat(invalid.message())
                                         .isEqualTo("duplicate entries for key [name=\"web\"]"));
+    }
+
+    /** Returns versions that all have the same schema, and ignore nothing. */
+    private static ApiVersions identical(Schema schema) {
+        return new ApiVersions() {
+            @Override
+            public Schema schemaOf(String apiVersion) {
+                return schema;
+            }
+
+            @Override
+            public String layoutOf(String apiVersion) {
+                return "";
+            }
+
+            @Override
+            public JsonNode convert(JsonNode object, String from, String to) {
+                return object;
+            }
+
+            @Override
+            public List<List<String>> ignoredFields(String apiVersion) {
+                return List.of();
+            }
+        };
     }
 }

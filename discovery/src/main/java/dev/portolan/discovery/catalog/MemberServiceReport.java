@@ -3,9 +3,6 @@ package dev.portolan.discovery.catalog;
 import dev.portolan.discovery.packed.AddressCodec;
 import dev.portolan.discovery.packed.PackedAddresses;
 import dev.portolan.discovery.packed.PackedEndpoints;
-import dev.portolan.discovery.service.ImportType;
-import dev.portolan.discovery.service.ImportedService;
-import dev.portolan.discovery.service.ServiceExporter;
 import dev.portolan.discovery.table.PackedRecordReader;
 import dev.portolan.discovery.table.PackedRecordWriter;
 import dev.portolan.model.cluster.ClusterName;
@@ -22,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * The part of a MemberService that DNS depends on, and its compact encoding.
@@ -92,49 +88,6 @@ record MemberServiceReport(
 
     private static <T> List<T> truncate(int limit, List<T> values) {
         return values.size() <= limit ? values : values.subList(0, limit);
-    }
-
-    /** Returns one report for each member that exports or imports the service. */
-    static List<MemberServiceReport> of(ImportedService service) {
-        Map<ClusterName, List<String>> importIps = new TreeMap<>(service.importIps());
-        List<MemberServiceReport> reports = new ArrayList<>();
-        for (ServiceExporter exporter : service.exporters()) {
-            List<String> localImportIps = importIps.remove(exporter.cluster());
-            reports.add(
-                    new MemberServiceReport(
-                            exporter.cluster(),
-                            Revision.ZERO,
-                            true,
-                            service.type() == ImportType.HEADLESS,
-                            service.answerGateways(),
-                            exporter.ports(),
-                            localImportIps == null ? List.of() : localImportIps,
-                            exporter.gatewayAddresses(),
-                            exporter.endpoints(),
-                            Optional.empty(),
-                            Optional.empty(),
-                            Optional.empty(),
-                            exporter.drained(),
-                            List.of()));
-        }
-        importIps.forEach((member, addresses) ->
-                reports.add(
-                        new MemberServiceReport(
-                                member,
-                                Revision.ZERO,
-                                false,
-                                false,
-                                false,
-                                List.of(),
-                                addresses,
-                                List.of(),
-                                List.of(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                false,
-                                List.of())));
-        return reports;
     }
 
     /**

@@ -3,9 +3,6 @@ package dev.portolan.discovery.catalog;
 import dev.portolan.discovery.client.Cidr;
 import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.discovery.client.ClientNetworks;
-import dev.portolan.discovery.member.MemberAvailability;
-import dev.portolan.discovery.member.NetworkPaths;
-import dev.portolan.discovery.member.SlowStart;
 import dev.portolan.discovery.names.GlobalNames;
 import dev.portolan.discovery.routing.ExporterSelector;
 import dev.portolan.discovery.routing.RoutingPreference;
@@ -16,19 +13,15 @@ import dev.portolan.discovery.service.ServiceAnswer;
 import dev.portolan.discovery.service.ServiceExporter;
 import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.cluster.LatencyMatrix;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.service.GlobalName;
 import dev.portolan.model.service.ServiceEndpoint;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
@@ -93,51 +86,6 @@ public final class ServiceCatalog {
 
     List<StoredObject> nonServiceObjects() {
         return nonServiceObjects;
-    }
-
-    /** Creates a catalog from already merged services, without global names. */
-    public static ServiceCatalog of(
-            Revision revision,
-            List<ImportedService> services,
-            ClientNetworks networks,
-            LatencyMatrix latency) {
-        return of(
-                revision,
-                services,
-                networks,
-                NetworkPaths.allReachable(latency),
-                SlowStart.NONE,
-                Instant.MAX);
-    }
-
-    /**
-     * Creates a catalog from already merged services, with the given reachability and slow-start
-     * state.
-     */
-    public static ServiceCatalog of(
-            Revision revision,
-            List<ImportedService> services,
-            ClientNetworks networks,
-            NetworkPaths paths,
-            SlowStart slowStart,
-            Instant now) {
-        var builder = new ServiceTableBuilder();
-        Map<ClusterName, MemberAvailability> availability = new HashMap<>();
-        for (ImportedService service : services) {
-            builder.putExport(service.name(), Instant.EPOCH, revision);
-            for (MemberServiceReport report : MemberServiceReport.of(service)) {
-                builder.putReport(service.name(), report, revision);
-            }
-            service.exporters()
-                    .forEach(exporter ->
-                            availability.put(exporter.cluster(), exporter.availability()));
-        }
-        return new ServiceCatalog(
-                revision,
-                builder.build(),
-                new MemberRoutingView(availability, networks, paths, slowStart, now),
-                GlobalNames.NONE,
-                List.of());
     }
 
     /** Returns the store revision that this catalog reflects. */

@@ -31,24 +31,6 @@ public record ServiceExporter(
         int shareTenths,
         boolean drained,
         Optional<List<ServicePort>> endpointPorts) {
-    /** Creates an exporter that is neither in slow start nor drained. */
-    public ServiceExporter(
-            ClusterName cluster,
-            MemberAvailability availability,
-            List<ServicePort> ports,
-            List<String> gatewayAddresses,
-            List<ServiceEndpoint> endpoints) {
-        this(
-                cluster,
-                availability,
-                ports,
-                gatewayAddresses,
-                endpoints,
-                SlowStart.FULL_SHARE,
-                false,
-                Optional.empty());
-    }
-
     public ServiceExporter {
         ports = List.copyOf(ports);
         gatewayAddresses = PackedAddresses.copyOf(gatewayAddresses);

@@ -112,7 +112,7 @@ class ServiceCatalogTest {
                                 new ClusterName("tokyo"),
                                 "apac"));
         var catalog =
-                ServiceCatalog.of(
+                MergedServices.catalog(
                         new Revision(7),
                         List.of(service),
                         ClientNetworks.NONE,
@@ -186,7 +186,8 @@ class ServiceCatalogTest {
                                         25.0,
                                         new ClusterName("dublin"),
                                         25.0)));
-        return ServiceCatalog.of(new Revision(7), List.of(service), ClientNetworks.NONE, latency);
+        return MergedServices.catalog(
+                new Revision(7), List.of(service), ClientNetworks.NONE, latency);
     }
 
     private static List<String> addresses(ServiceCatalog catalog, ClientLocation client) {

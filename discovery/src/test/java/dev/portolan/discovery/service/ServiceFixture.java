@@ -1,5 +1,6 @@
 package dev.portolan.discovery.service;
 
+import dev.portolan.discovery.catalog.MergedServices;
 import dev.portolan.discovery.member.MemberAvailability;
 import dev.portolan.discovery.member.SlowStart;
 import dev.portolan.model.cluster.ClusterName;
@@ -64,7 +65,7 @@ public final class ServiceFixture {
                             "10.140." + cluster.length() + "." + i, Optional.empty(), i < ready));
         }
         exporters.add(
-                new ServiceExporter(
+                MergedServices.exporter(
                         new ClusterName(cluster),
                         availability,
                         List.of(HTTP),

@@ -2,6 +2,7 @@ package dev.portolan.dns.plugin.portolan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.discovery.catalog.MergedServices;
 import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.discovery.client.ClientNetworks;
@@ -62,7 +63,7 @@ final class AnswerSelectionTest {
             catalog(exporter(FRA, 90, "192.0.2.1"), exporter(TYO, 40, "192.0.2.2"));
 
     private static ServiceCatalog catalog(ServiceExporter... exporters) {
-        return ServiceCatalog.of(
+        return MergedServices.catalog(
                 new Revision(7),
                 List.of(cart(exporters)),
                 ClientNetworks.of(Map.of(FRA, List.of("10.1.0.0/16"), TYO, List.of("10.2.0.0/16"))),
@@ -84,7 +85,7 @@ final class AnswerSelectionTest {
     }
 
     static ServiceExporter exporter(ClusterName cluster, int loadPercent, String gateway) {
-        return new ServiceExporter(
+        return MergedServices.exporter(
                 cluster,
                 new MemberAvailability(true, false, loadPercent),
                 List.of(new ServicePort("http", "TCP", 80)),
@@ -237,7 +238,7 @@ final class AnswerSelectionTest {
         ServiceExporter established = exporter(FRA, 0, "192.0.2.1");
         ServiceExporter newcomer = exporter(TYO, 0, "192.0.2.2");
         var starting =
-                new ServiceExporter(
+                MergedServices.exporter(
                         newcomer.cluster(),
                         new MemberAvailability(true, false, 0, Optional.of(NOW.minusSeconds(25))),
                         newcomer.ports(),

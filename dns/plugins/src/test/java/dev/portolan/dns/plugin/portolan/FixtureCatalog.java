@@ -2,6 +2,7 @@ package dev.portolan.dns.plugin.portolan;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.portolan.discovery.catalog.MergedServices;
 import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.ClientNetworks;
 import dev.portolan.discovery.member.MemberAvailability;
@@ -44,7 +45,7 @@ final class FixtureCatalog {
                 }
             }
         }
-        return ServiceCatalog.of(
+        return MergedServices.catalog(
                 new Revision(3), services, ClientNetworks.NONE, LatencyMatrix.EMPTY);
     }
 
@@ -88,7 +89,7 @@ final class FixtureCatalog {
 
     static ServiceExporter exporter(
             String cluster, List<ServicePort> ports, List<ServiceEndpoint> endpoints) {
-        return new ServiceExporter(
+        return MergedServices.exporter(
                 new ClusterName(cluster), MemberAvailability.READY, ports, List.of(), endpoints);
     }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.discovery.catalog.MergedServices;
 import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.discovery.client.ClientNetworks;
@@ -138,7 +139,7 @@ class LighthouseConformanceTest {
                                 List.of()));
             }
         }
-        return ServiceCatalog.of(
+        return MergedServices.catalog(
                 new Revision(3), services, ClientNetworks.NONE, LatencyMatrix.EMPTY);
     }
 
@@ -168,7 +169,7 @@ class LighthouseConformanceTest {
         boolean connected =
                 strings(state.path("connected")).contains(cluster)
                         && !strings(state.path("disconnected")).contains(cluster);
-        return new ServiceExporter(
+        return MergedServices.exporter(
                 new ClusterName(cluster),
                 new MemberAvailability(connected, false, 0),
                 ports,

@@ -2,6 +2,7 @@ package dev.portolan.dns.plugin.portolan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.discovery.catalog.MergedServices;
 import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.discovery.client.ClientNetworks;
@@ -37,7 +38,7 @@ class LighthouseZoneTest {
     private static final DomainName ZONE = DomainName.parse("clusterset.local.");
     private static final List<ServicePort> PORTS = List.of(new ServicePort("http", "TCP", 80));
     private static final ServiceCatalog CATALOG =
-            ServiceCatalog.of(
+            MergedServices.catalog(
                     new Revision(7),
                     List.of(
                             new ImportedService(
@@ -52,7 +53,7 @@ class LighthouseZoneTest {
                     LatencyMatrix.EMPTY);
 
     private static ServiceExporter exporter(String cluster, int host) {
-        return new ServiceExporter(
+        return MergedServices.exporter(
                 new ClusterName(cluster),
                 new MemberAvailability(true, false, 0),
                 PORTS,

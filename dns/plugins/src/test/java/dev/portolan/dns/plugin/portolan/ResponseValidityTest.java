@@ -2,6 +2,7 @@ package dev.portolan.dns.plugin.portolan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.discovery.catalog.MergedServices;
 import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.discovery.client.ClientNetworks;
@@ -66,7 +67,7 @@ final class ResponseValidityTest {
         private Duration staleness = Duration.ZERO;
 
         static ServiceCatalog catalogAt(long revision) {
-            return ServiceCatalog.of(
+            return MergedServices.catalog(
                     new Revision(revision),
                     List.of(
                             AnswerSelectionTest.cart(

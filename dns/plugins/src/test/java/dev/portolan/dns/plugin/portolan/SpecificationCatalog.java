@@ -1,5 +1,6 @@
 package dev.portolan.dns.plugin.portolan;
 
+import dev.portolan.discovery.catalog.MergedServices;
 import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.ClientNetworks;
 import dev.portolan.discovery.service.ImportType;
@@ -22,7 +23,7 @@ final class SpecificationCatalog {
 
     static ServiceCatalog forCase(String source) {
         boolean noneReady = source.contains("no ready endpoints");
-        return ServiceCatalog.of(
+        return MergedServices.catalog(
                 new Revision(1),
                 List.of(
                         imported("myservice", "10.42.42.42"),

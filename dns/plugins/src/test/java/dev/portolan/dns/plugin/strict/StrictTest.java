@@ -2,12 +2,12 @@ package dev.portolan.dns.plugin.strict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.discovery.catalog.MergedServices;
 import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.ClientNetworks;
 import dev.portolan.discovery.member.MemberAvailability;
 import dev.portolan.discovery.service.ImportType;
 import dev.portolan.discovery.service.ImportedService;
-import dev.portolan.discovery.service.ServiceExporter;
 import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.fixture.TestPluginChain;
 import dev.portolan.dns.kubernetes.ClusterDnsFixture;
@@ -53,7 +53,7 @@ class StrictTest {
                                     + "ports:[{name:'http',port:80,protocol:'TCP'}]}}");
 
     private static final ServiceCatalog CATALOG =
-            ServiceCatalog.of(
+            MergedServices.catalog(
                     new Revision(7),
                     List.of(
                             service("web", ImportType.CLUSTER_SET_IP),
@@ -69,7 +69,7 @@ class StrictTest {
                 true,
                 ports,
                 List.of(
-                        new ServiceExporter(
+                        MergedServices.exporter(
                                 new ClusterName("fra"),
                                 new MemberAvailability(true, false, 10),
                                 ports,
