@@ -151,12 +151,7 @@ public final class PlacementQualityEvaluator {
         Arrays.fill(reserved, ReservedCapacity.NONE);
         for (int w = 0; w < allocation.length; w++) {
             PlacementRequest request = federation.requests().get(w);
-            placed.add(
-                    new PlacementRequest(
-                            request.workload(),
-                            request.policy(),
-                            Optional.of(placement(request, allocation[w])),
-                            request.volumes()));
+            placed.add(request.withCurrent(Optional.of(placement(request, allocation[w]))));
             for (int c = 0; c < reserved.length; c++) {
                 var requested = request.workload().request().times(allocation[w][c]);
                 reserved[c] =

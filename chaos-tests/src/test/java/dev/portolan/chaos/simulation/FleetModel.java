@@ -221,7 +221,15 @@ final class FleetModel {
                             previous.foreign(),
                             previous.storage(),
                             previous.latency(),
-                            previous.heartbeat())
+                            previous.heartbeat(),
+                            List.of(),
+                            "",
+                            "",
+                            Optional.empty(),
+                            List.of(),
+                            Optional.empty(),
+                            List.of(),
+                            Map.of())
                     : previous;
         }
         Condition ready =
@@ -247,7 +255,15 @@ final class FleetModel {
                                         10,
                                         Instant.EPOCH))
                         .toList(),
-                heartbeatDue ? Optional.of(now) : previous.heartbeat());
+                heartbeatDue ? Optional.of(now) : previous.heartbeat(),
+                List.of(),
+                "",
+                "",
+                Optional.empty(),
+                List.of(),
+                Optional.empty(),
+                List.of(),
+                Map.of());
     }
 
     private List<Placement.ClusterStatus> clusterStatuses(Placement placement, Instant now) {

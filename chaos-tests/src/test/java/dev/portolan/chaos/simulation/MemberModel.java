@@ -1,6 +1,7 @@
 package dev.portolan.chaos.simulation;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.ConnectionMode;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.cluster.Taint;
@@ -135,6 +136,13 @@ final class MemberModel {
                 taints,
                 Map.of(),
                 Optional.empty(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                "",
+                ConnectionMode.Push,
+                "",
+                /* suspend= */ false,
                 List.of());
     }
 

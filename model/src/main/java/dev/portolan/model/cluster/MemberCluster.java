@@ -96,36 +96,6 @@ public record MemberCluster(
             mode = mode == null ? ConnectionMode.Push : mode;
         }
 
-        /** Creates the spec of a member in push mode, without cost or pod network. */
-        public Spec(
-                String endpoint,
-                Optional<SecretReference> credentialsRef,
-                String provider,
-                String region,
-                List<String> zones,
-                List<Taint> taints,
-                Map<String, String> storageClasses,
-                Optional<Gateway> gateway,
-                List<String> networks) {
-            this(
-                    endpoint,
-                    credentialsRef,
-                    provider,
-                    region,
-                    zones,
-                    taints,
-                    storageClasses,
-                    gateway,
-                    networks,
-                    Optional.empty(),
-                    Optional.empty(),
-                    "",
-                    ConnectionMode.Push,
-                    "",
-                    /* suspend= */ false,
-                    List.of());
-        }
-
         private static Optional<Double> requireNonNegative(String name, Optional<Double> value) {
             if (value == null) {
                 return Optional.empty();
@@ -198,7 +168,15 @@ public record MemberCluster(
                         ResourceVector.ZERO,
                         List.of(),
                         List.of(),
-                        Optional.empty());
+                        Optional.empty(),
+                        List.of(),
+                        "",
+                        "",
+                        Optional.empty(),
+                        List.of(),
+                        Optional.empty(),
+                        List.of(),
+                        Map.of());
 
         public Status {
             conditions = List.copyOf(conditions);
@@ -213,37 +191,6 @@ public record MemberCluster(
             adoptable = adoptable == null ? Optional.empty() : adoptable.map(Map::copyOf);
             appliedTypes = List.copyOf(appliedTypes);
             volumeClaims = ImmutableCopy.of(volumeClaims);
-        }
-
-        /** Creates the status of a member that reaches all others and has no agent status. */
-        public Status(
-                List<Condition> conditions,
-                String kubernetesVersion,
-                Set<String> apis,
-                List<NodeShape> nodeShapes,
-                ResourceVector allocatable,
-                ResourceVector foreign,
-                List<MemberStorageClass> storage,
-                List<LatencySample> latency,
-                Optional<Instant> heartbeat) {
-            this(
-                    conditions,
-                    kubernetesVersion,
-                    apis,
-                    nodeShapes,
-                    allocatable,
-                    foreign,
-                    storage,
-                    latency,
-                    heartbeat,
-                    List.of(),
-                    "",
-                    "",
-                    Optional.empty(),
-                    List.of(),
-                    Optional.empty(),
-                    List.of(),
-                    Map.of());
         }
 
         /** Returns the names of a namespace's bound claims, or only {@link #UNLISTED}. */

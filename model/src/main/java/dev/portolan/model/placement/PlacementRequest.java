@@ -52,35 +52,6 @@ public record PlacementRequest(
         updatedMembers = Set.copyOf(updatedMembers);
     }
 
-    /** Creates a request without plugins, preemption, known volume claims or RBAC restrictions. */
-    public PlacementRequest(
-            Workload workload,
-            PlacementPolicy policy,
-            Optional<Placement> current,
-            List<VolumeLocation> volumes,
-            List<QuotaLimit> quotas) {
-        this(
-                workload,
-                policy,
-                current,
-                volumes,
-                quotas,
-                List.of(),
-                Map.of(),
-                ClaimLocations.NONE,
-                PlacePermission.EVERYWHERE,
-                Set.of());
-    }
-
-    /** Creates a request for a namespace without quotas. */
-    public PlacementRequest(
-            Workload workload,
-            PlacementPolicy policy,
-            Optional<Placement> current,
-            List<VolumeLocation> volumes) {
-        this(workload, policy, current, volumes, List.of());
-    }
-
     /**
      * Returns how many replicas are pinned to each cluster by their volumes. The map is empty if
      * the workload may move freely, or if its volumes are replicated and it follows their writable

@@ -70,36 +70,6 @@ public record Workload(
         overridden = Map.copyOf(overridden);
     }
 
-    /** Creates a workload as its manifest states it, the same in every member. */
-    public Workload(
-            WorkloadRef ref,
-            Map<String, String> labels,
-            int replicas,
-            ResourceVector request,
-            NodeConstraints nodeConstraints,
-            Set<String> apis,
-            List<VolumeRequirement> volumes,
-            List<ServiceRef> calls,
-            List<ServiceRef> serves,
-            List<ResourceKey> dependencies,
-            Priority priority,
-            Optional<WorkloadGang> gang) {
-        this(
-                ref,
-                labels,
-                replicas,
-                request,
-                nodeConstraints,
-                apis,
-                volumes,
-                calls,
-                serves,
-                dependencies,
-                priority,
-                gang,
-                Map.of());
-    }
-
     /** Returns the pods that the workload asks for in a member. */
     public MemberDemand demandOn(ClusterName member) {
         return overridden.getOrDefault(member, MemberDemand.of(this));

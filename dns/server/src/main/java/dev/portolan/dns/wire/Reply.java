@@ -33,30 +33,6 @@ public record Reply(
         String error,
         Optional<MessageSigner> signer)
         implements ReplyBuilder.With {
-    /** Creates a reply without a TSIG signature. */
-    public Reply(
-            int code,
-            int flags,
-            Audience audience,
-            List<ResourceRecord> answers,
-            List<ResourceRecord> authority,
-            List<ResourceRecord> additional,
-            List<EdnsOption> options,
-            String source,
-            String error) {
-        this(
-                code,
-                flags,
-                audience,
-                answers,
-                authority,
-                additional,
-                options,
-                source,
-                error,
-                Optional.empty());
-    }
-
     /** The clients that may receive a reply, which determines whether it can be cached. */
     public static final class Audience {
         /** Valid for every client that sends the same query. */
@@ -141,7 +117,8 @@ public record Reply(
                 List.of(),
                 List.of(),
                 source,
-                error);
+                error,
+                Optional.empty());
     }
 
     public Reply withSections(

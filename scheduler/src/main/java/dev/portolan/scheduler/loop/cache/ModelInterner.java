@@ -98,7 +98,8 @@ public final class ModelInterner {
                 intern(workload.serves()),
                 intern(workload.dependencies()),
                 intern(workload.priority()),
-                workload.gang().isEmpty() ? Optional.empty() : workload.gang());
+                workload.gang().isEmpty() ? Optional.empty() : workload.gang(),
+                Map.of());
     }
 
     private List<ClusterReplicas> internAll(List<ClusterReplicas> shares) {

@@ -122,7 +122,8 @@ public record WorkloadReader(
                                 ? dependencies(references, ownServices)
                                 : List.of(),
                         hasPods ? priority(pods.priorityClass()) : Priority.NORMAL,
-                        hasPods ? gang(object.annotations()) : Optional.empty());
+                        hasPods ? gang(object.annotations()) : Optional.empty(),
+                        Map.of());
         return WorkloadLimits.checkCounts(workload);
     }
 

@@ -67,7 +67,8 @@ final class ResponseCacheEntry {
                         reply.additional(),
                         List.of(),
                         "cache",
-                        "");
+                        "",
+                        Optional.empty());
         this.cacheCategory = cacheCategory;
         this.answersQuery = answersQuery;
         this.storedAtMillis = storedAtMillis;
