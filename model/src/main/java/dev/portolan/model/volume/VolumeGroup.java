@@ -170,23 +170,6 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
             source = source == null ? ClaimSource.Template : source;
         }
 
-        /** Creates the template of a StatefulSet's claim with a file system. */
-        public ClaimStorage(
-                String claim,
-                String storageClass,
-                String size,
-                List<String> accessModes,
-                Map<String, String> labels) {
-            this(
-                    claim,
-                    storageClass,
-                    size,
-                    accessModes,
-                    labels,
-                    "Filesystem",
-                    ClaimSource.Template);
-        }
-
         /** Returns this template with a member's storage class, and at least the given size. */
         public ClaimStorage adapted(String memberClass, Bytes minSize) {
             return new ClaimStorage(

@@ -63,28 +63,6 @@ public record ApplicationView(
         retained = List.copyOf(retained);
     }
 
-    /** Creates the view of an application without RecoveryOperations. */
-    public ApplicationView(
-            ProtectedApplication application,
-            Optional<ReplicationPolicy> policy,
-            Optional<Placement> placement,
-            List<PlacementVerdict> verdicts,
-            Map<ClusterName, MemberCluster> members,
-            List<GroupView> groups,
-            Optional<ClusterName> attestedStopped) {
-        this(
-                application,
-                policy,
-                placement,
-                verdicts,
-                members,
-                groups,
-                attestedStopped,
-                List.of(),
-                List.of(),
-                List.of());
-    }
-
     /**
      * The observed state of one volume group: claims that are snapshotted together.
      *

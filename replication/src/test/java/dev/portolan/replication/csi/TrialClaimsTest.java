@@ -8,6 +8,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
 import dev.portolan.replication.agent.StorageSnapshots;
 import dev.portolan.replication.node.HolderPod;
@@ -99,7 +100,15 @@ class TrialClaimsTest implements SnapshotApi, StorageSnapshots.Deadline {
     private Map<String, Path> mount() {
         return trials.mount(
                         GROUP,
-                        List.of(new ClaimStorage("data", "", "50Gi", List.of(), Map.of())),
+                        List.of(
+                                new ClaimStorage(
+                                        "data",
+                                        "",
+                                        "50Gi",
+                                        List.of(),
+                                        Map.of(),
+                                        "Filesystem",
+                                        VolumeGroup.ClaimSource.Template)),
                         this)
                 .get();
     }

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -19,7 +20,14 @@ import java.util.Map;
 
 class MirroredClaimsTest {
     private static final ClaimStorage DATA =
-            new ClaimStorage("data", "rbd", "1Gi", List.of(), Map.of());
+            new ClaimStorage(
+                    "data",
+                    "rbd",
+                    "1Gi",
+                    List.of(),
+                    Map.of(),
+                    "Filesystem",
+                    VolumeGroup.ClaimSource.Template);
     private static final MirrorRecord.Volume MIRRORED =
             new MirrorRecord.Volume("data", "pv", "ceph", "image", "1Gi", "Block", "", Map.of());
     private static final String VOLUME_OF_THE_BANK =

@@ -12,6 +12,7 @@ import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.Retention;
 import dev.portolan.model.volume.SnapshotMethod;
+import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
 import dev.portolan.replication.ReplicationOptions;
 
@@ -269,7 +270,15 @@ class ReplicationPlannerTest {
                         current.stream().map(ClusterName::new).toList(),
                         Optional.empty(),
                         clusters,
-                        List.of(new ClaimStorage("data-orders-0", "", "1Gi", List.of(), Map.of())),
+                        List.of(
+                                new ClaimStorage(
+                                        "data-orders-0",
+                                        "",
+                                        "1Gi",
+                                        List.of(),
+                                        Map.of(),
+                                        "Filesystem",
+                                        VolumeGroup.ClaimSource.Template)),
                         List.of(verdict)),
                 NOW);
     }

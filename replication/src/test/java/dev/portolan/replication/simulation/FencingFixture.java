@@ -15,6 +15,7 @@ import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.Retention;
 import dev.portolan.model.volume.SnapshotMethod;
+import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
@@ -35,7 +36,15 @@ final class FencingFixture {
     static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
     static final List<ClaimStorage> CLAIMS =
-            List.of(new ClaimStorage("data-orders-0", "", "1Gi", List.of(), Map.of()));
+            List.of(
+                    new ClaimStorage(
+                            "data-orders-0",
+                            "",
+                            "1Gi",
+                            List.of(),
+                            Map.of(),
+                            "Filesystem",
+                            VolumeGroup.ClaimSource.Template));
 
     private static final ProtectedApplication.Spec APPLICATION_SPEC =
             new ProtectedApplication.Spec(
@@ -127,6 +136,9 @@ final class FencingFixture {
                         .toList(),
                 members,
                 List.of(group),
-                attestedStopped);
+                attestedStopped,
+                List.of(),
+                List.of(),
+                List.of());
     }
 }

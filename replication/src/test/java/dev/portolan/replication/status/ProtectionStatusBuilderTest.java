@@ -160,7 +160,10 @@ class ProtectionStatusBuilderTest {
                 List.of(),
                 Map.of(),
                 List.of(groups),
-                Optional.empty());
+                Optional.empty(),
+                List.of(),
+                List.of(),
+                List.of());
     }
 
     private static ProtectedApplication application(ProtectedApplication.Status status) {
