@@ -57,8 +57,9 @@ import dev.portolan.dns.plugin.tsig.TsigSetup;
 import dev.portolan.dns.plugin.view.ViewSetup;
 import dev.portolan.dns.plugin.whoami.WhoamiSetup;
 
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Optional;
+import java.util.SequencedMap;
 
 /**
  * The built-in plugins, in the chain order of CoreDNS 1.14.7 ({@code plugin.cfg}). {@code
@@ -73,73 +74,75 @@ public final class BuiltInDnsPlugins {
      * Returns the plugins without a service catalog or a Kubernetes cluster, which is enough to
      * validate a Corefile.
      */
-    public static List<PluginSetup> withoutSources() {
+    public static SequencedMap<String, PluginSetup> withoutSources() {
         return ordered(Optional::empty, ClientLocation.anywhere(), KubernetesSource.NONE);
     }
 
     /**
-     * Returns the plugins in the order in which a query passes through them.
+     * Returns the plugins by directive name, in the order in which a query passes through them.
      *
      * @param externalClientLocation the location assumed for clients outside the networks of all
      *     member clusters
      */
-    public static List<PluginSetup> ordered(
+    public static SequencedMap<String, PluginSetup> ordered(
             CatalogSource catalog,
             ClientLocation externalClientLocation,
             KubernetesSource kubernetes) {
-        return List.of(
-                new StrictSetup(),
-                new RootSetup(),
-                new MetadataSetup(),
-                new GeoIpSetup(),
-                new CancelSetup(),
-                new GrpcServerSetup(),
-                new HttpsSetup(),
-                new TimeoutsSetup(),
-                new MultisocketSetup(),
-                new ReloadSetup(),
-                new NsidSetup(),
-                new BufsizeSetup(),
-                new BindSetup(),
-                new DebugSetup(),
-                new TraceSetup(),
-                new ReadySetup(),
-                new HealthSetup(),
-                new PrometheusSetup(),
-                new ErrorsSetup(),
-                new LogSetup(),
-                new DnstapSetup(),
-                new LocalSetup(),
-                new Dns64Setup(),
-                new AnySetup(),
-                new ChaosSetup(),
-                new LoadBalanceSetup(),
-                new TsigSetup(),
-                new RewriteSetup(),
-                new AutopathSetup(),
-                new AclSetup(),
-                new CacheSetup(),
-                new HeaderSetup(),
-                new DnssecSetup(),
-                new TlsSetup(),
-                new MinimalSetup(),
-                new TemplateSetup(),
-                new TransferSetup(),
-                new HostsSetup(),
-                new K8sExternalSetup(),
-                new KubernetesSetup(kubernetes),
-                new PortolanSetup("multicluster", catalog, externalClientLocation),
-                new PortolanSetup("portolan", catalog, externalClientLocation),
-                new GlobalNameSetup(catalog, externalClientLocation),
-                new FileSetup(),
-                new AutoSetup(),
-                new SecondarySetup(),
-                new LoopSetup(),
-                new ForwardSetup(),
-                new GrpcSetup(),
-                new ErraticSetup(),
-                new WhoamiSetup(),
-                new SignSetup(),
-                new ViewSetup());
+        SequencedMap<String, PluginSetup> setups = new LinkedHashMap<>();
+        setups.put("strict", new StrictSetup());
+        setups.put("root", new RootSetup());
+        setups.put("metadata", new MetadataSetup());
+        setups.put("geoip", new GeoIpSetup());
+        setups.put("cancel", new CancelSetup());
+        setups.put("grpc_server", new GrpcServerSetup());
+        setups.put("https", new HttpsSetup());
+        setups.put("timeouts", new TimeoutsSetup());
+        setups.put("multisocket", new MultisocketSetup());
+        setups.put("reload", new ReloadSetup());
+        setups.put("nsid", new NsidSetup());
+        setups.put("bufsize", new BufsizeSetup());
+        setups.put("bind", new BindSetup());
+        setups.put("debug", new DebugSetup());
+        setups.put("trace", new TraceSetup());
+        setups.put("ready", new ReadySetup());
+        setups.put("health", new HealthSetup());
+        setups.put("prometheus", new PrometheusSetup());
+        setups.put("errors", new ErrorsSetup());
+        setups.put("log", new LogSetup());
+        setups.put("dnstap", new DnstapSetup());
+        setups.put("local", new LocalSetup());
+        setups.put("dns64", new Dns64Setup());
+        setups.put("any", new AnySetup());
+        setups.put("chaos", new ChaosSetup());
+        setups.put("loadbalance", new LoadBalanceSetup());
+        setups.put("tsig", new TsigSetup());
+        setups.put("rewrite", new RewriteSetup());
+        setups.put("autopath", new AutopathSetup());
+        setups.put("acl", new AclSetup());
+        setups.put("cache", new CacheSetup());
+        setups.put("header", new HeaderSetup());
+        setups.put("dnssec", new DnssecSetup());
+        setups.put("tls", new TlsSetup());
+        setups.put("minimal", new MinimalSetup());
+        setups.put("template", new TemplateSetup());
+        setups.put("transfer", new TransferSetup());
+        setups.put("hosts", new HostsSetup());
+        setups.put("k8s_external", new K8sExternalSetup());
+        setups.put("kubernetes", new KubernetesSetup(kubernetes));
+        setups.put(
+                "multicluster", new PortolanSetup("multicluster", catalog, externalClientLocation));
+        setups.put("portolan", new PortolanSetup("portolan", catalog, externalClientLocation));
+        setups.put("globalname", new GlobalNameSetup(catalog, externalClientLocation));
+        setups.put("file", new FileSetup());
+        setups.put("auto", new AutoSetup());
+        setups.put("secondary", new SecondarySetup());
+        setups.put("loop", new LoopSetup());
+        setups.put("forward", new ForwardSetup());
+        setups.put("grpc", new GrpcSetup());
+        setups.put("erratic", new ErraticSetup());
+        setups.put("whoami", new WhoamiSetup());
+        setups.put("sign", new SignSetup());
+        setups.put("view", new ViewSetup());
+        return setups;
     }
 }

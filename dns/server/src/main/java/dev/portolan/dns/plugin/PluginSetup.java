@@ -4,9 +4,6 @@ import java.util.Optional;
 
 /** A factory that creates a plugin from its Corefile directive. */
 public interface PluginSetup {
-    /** Returns the name of the directive. */
-    String name();
-
     /**
      * Parses the directive and creates the plugin.
      *

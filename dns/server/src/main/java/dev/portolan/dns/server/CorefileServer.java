@@ -15,9 +15,11 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 
 /**
  * The listeners, HTTP endpoints and background tasks of the active Corefile, with support for
@@ -26,7 +28,7 @@ import java.util.Optional;
 public final class CorefileServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CorefileServer.class);
 
-    private final List<PluginSetup> setups;
+    private final SequencedMap<String, PluginSetup> setups;
     private final PluginServices services;
     private final int dnsPort;
     private final String defaultHost;
@@ -38,13 +40,13 @@ public final class CorefileServer implements AutoCloseable {
     private volatile ServerContext context;
 
     private CorefileServer(
-            List<PluginSetup> setups,
+            SequencedMap<String, PluginSetup> setups,
             PluginServices services,
             int dnsPort,
             String defaultHost,
             UdpSettings udp)
             throws IOException {
-        this.setups = List.copyOf(setups);
+        this.setups = new LinkedHashMap<>(setups);
         this.services = services;
         this.dnsPort = dnsPort;
         this.defaultHost = defaultHost;
@@ -56,7 +58,7 @@ public final class CorefileServer implements AutoCloseable {
     /**
      * Starts to serve a Corefile.
      *
-     * @param setups the available plugins, in chain order
+     * @param setups the available plugins by directive name, in chain order
      * @param dnsPort the port for server block keys that have none
      * @param defaultHost the listen address for blocks without {@code bind}; empty for all
      *     addresses
@@ -65,7 +67,7 @@ public final class CorefileServer implements AutoCloseable {
      */
     public static CorefileServer start(
             Corefile corefile,
-            List<PluginSetup> setups,
+            SequencedMap<String, PluginSetup> setups,
             PluginServices services,
             int dnsPort,
             String defaultHost,
@@ -86,7 +88,10 @@ public final class CorefileServer implements AutoCloseable {
      * valid.
      */
     public static List<CorefileProblem> check(
-            Corefile corefile, List<PluginSetup> setups, PluginServices services, int dnsPort) {
+            Corefile corefile,
+            SequencedMap<String, PluginSetup> setups,
+            PluginServices services,
+            int dnsPort) {
         try {
             ServerPlanner.plan(corefile, setups, services, dnsPort, "");
             return List.of();

@@ -24,6 +24,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
@@ -36,7 +37,7 @@ final class ServerPlanner {
     private static final Map<String, String> ALTERNATIVES =
             Map.of("on", "use your service manager to run commands at startup or shutdown");
 
-    private final List<PluginSetup> setups;
+    private final SequencedMap<String, PluginSetup> setups;
     private final PluginServices services;
     private final int dnsPort;
     private final String defaultHost;
@@ -48,8 +49,11 @@ final class ServerPlanner {
     private final Map<ListenAddress, ListenerOptions> listenerOptions = new HashMap<>();
 
     private ServerPlanner(
-            List<PluginSetup> setups, PluginServices services, int dnsPort, String defaultHost) {
-        this.setups = List.copyOf(setups);
+            SequencedMap<String, PluginSetup> setups,
+            PluginServices services,
+            int dnsPort,
+            String defaultHost) {
+        this.setups = new LinkedHashMap<>(setups);
         this.services = services;
         this.dnsPort = dnsPort;
         this.defaultHost = defaultHost;
@@ -58,7 +62,7 @@ final class ServerPlanner {
     /**
      * Builds the plan without opening sockets.
      *
-     * @param setups the available plugins, in chain order
+     * @param setups the available plugins by directive name, in chain order
      * @param dnsPort the port for keys that have none
      * @param defaultHost the listen address for blocks without {@code bind}; empty for all
      *     addresses
@@ -66,7 +70,7 @@ final class ServerPlanner {
      */
     static ServerPlan plan(
             Corefile corefile,
-            List<PluginSetup> setups,
+            SequencedMap<String, PluginSetup> setups,
             PluginServices services,
             int dnsPort,
             String defaultHost) {
@@ -193,11 +197,11 @@ final class ServerPlanner {
     private List<Plugin> setUpPlugins(ServerBlock definition, List<DomainName> zones) {
         List<Plugin> plugins = new ArrayList<>();
         Set<String> unsupported = new LinkedHashSet<>(definition.directives().keySet());
-        for (PluginSetup setup : setups) {
-            if (unsupported.remove(setup.name())) {
-                setUpPlugin(setup, definition.named(setup.name()), zones).ifPresent(plugins::add);
+        setups.forEach((name, setup) -> {
+            if (unsupported.remove(name)) {
+                setUpPlugin(name, setup, definition.named(name), zones).ifPresent(plugins::add);
             }
-        }
+        });
         unsupported.forEach(name -> rejectUnsupported(name, definition));
         return plugins;
     }
@@ -209,7 +213,7 @@ final class ServerPlanner {
     }
 
     private Optional<Plugin> setUpPlugin(
-            PluginSetup setup, List<Directive> directives, List<DomainName> zones) {
+            String name, PluginSetup setup, List<Directive> directives, List<DomainName> zones) {
         try {
             return setup.setUp(new SetupInput(directives, zones, services, context));
         } catch (CorefileException e) {
@@ -218,10 +222,7 @@ final class ServerPlanner {
                         new CorefileProblem(
                                 problem.file(),
                                 problem.line(),
-                                "plugin/"
-                                        + setup.name()
-                                        + ": "
-                                        + withoutPrefix(problem.message())));
+                                "plugin/" + name + ": " + withoutPrefix(problem.message())));
             }
             return Optional.empty();
         }

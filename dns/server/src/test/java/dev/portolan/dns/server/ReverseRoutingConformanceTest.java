@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.time.Instant;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -55,7 +55,7 @@ class ReverseRoutingConformanceTest {
                         .map(ReverseZones::nameOf)
                         .orElseGet(() -> DomainName.parse(address));
         Corefile corefile = Corefile.parse(key + " {\n}\n");
-        ServerPlan plan = ServerPlanner.plan(corefile, List.of(), services(), 53, "");
+        ServerPlan plan = ServerPlanner.plan(corefile, new LinkedHashMap<>(), services(), 53, "");
         Query query = Query.of(name, RecordType.PTR);
 
         boolean served =

@@ -19,8 +19,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -131,7 +133,7 @@ class ServedAddressesConformanceTest {
         ServerPlan plan =
                 ServerPlanner.plan(
                         Corefile.parse(corefile.toString()),
-                        List.of(new FakeBindSetup()),
+                        new LinkedHashMap<>(Map.of("bind", new FakeBindSetup())),
                         ReverseRoutingConformanceTest.services(),
                         53,
                         "");
@@ -148,11 +150,6 @@ class ServedAddressesConformanceTest {
     }
 
     private static final class FakeBindSetup implements PluginSetup {
-        @Override
-        public String name() {
-            return "bind";
-        }
-
         @Override
         public Optional<Plugin> setUp(SetupInput input) {
             input.context().bind(input.directives().stream().map(Directive::singleArg).toList());

@@ -26,11 +26,6 @@ public final class AclSetup implements PluginSetup {
     private static final String WILDCARD = "*";
 
     @Override
-    public String name() {
-        return "acl";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         List<AclRule> rules =
                 input.directives().stream()

@@ -22,11 +22,6 @@ import java.util.Optional;
  */
 public final class AnySetup implements PluginSetup {
     @Override
-    public String name() {
-        return "any";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         input.requireNoArguments();
         return Optional.of(new AnyPlugin());

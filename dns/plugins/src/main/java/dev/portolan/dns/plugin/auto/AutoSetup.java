@@ -25,11 +25,6 @@ import java.util.regex.PatternSyntaxException;
  */
 public final class AutoSetup implements PluginSetup {
     @Override
-    public String name() {
-        return "auto";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         List<AutoPlugin.ServedDirectory> directories = new ArrayList<>();
         for (Directive directive : input.directives()) {
@@ -82,7 +77,7 @@ public final class AutoSetup implements PluginSetup {
         return new AutoPlugin.ServedDirectory(
                 input.zonesOrBlock(directive.args()),
                 directory,
-                new ZoneResponder(name(), fallthrough, input.rules()));
+                new ZoneResponder("auto", fallthrough, input.rules()));
     }
 
     private static ZoneFilePattern parseFilePattern(CorefileToken pattern, CorefileToken origin) {

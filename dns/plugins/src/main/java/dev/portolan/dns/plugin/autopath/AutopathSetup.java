@@ -25,11 +25,6 @@ public final class AutopathSetup implements PluginSetup {
     private static final Path HOST_RESOLV_CONF = Path.of("/etc/resolv.conf");
 
     @Override
-    public String name() {
-        return "autopath";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
         List<CorefileToken> args = directive.args();

@@ -26,11 +26,6 @@ public final class BindSetup implements PluginSetup {
     private static final Logger log = LoggerFactory.getLogger(BindSetup.class);
 
     @Override
-    public String name() {
-        return "bind";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         List<String> addresses = new ArrayList<>();
         for (Directive directive : input.directives()) {

@@ -20,11 +20,6 @@ public final class BufsizeSetup implements PluginSetup {
     private static final int MAX_BYTES = 4096;
 
     @Override
-    public String name() {
-        return "bufsize";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
         if (directive.args().size() > 1 || !directive.block().isEmpty()) {

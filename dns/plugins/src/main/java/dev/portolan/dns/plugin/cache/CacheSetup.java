@@ -30,11 +30,6 @@ public final class CacheSetup implements PluginSetup {
     private static final Duration MAX_SERVFAIL_TTL = Duration.ofMinutes(5);
 
     @Override
-    public String name() {
-        return "cache";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
         var options = new OptionsParser();

@@ -14,11 +14,6 @@ public final class CancelSetup implements PluginSetup {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofMillis(5001);
 
     @Override
-    public String name() {
-        return "cancel";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Duration timeout = DEFAULT_TIMEOUT;
         for (Directive directive : input.directives()) {

@@ -15,11 +15,6 @@ public final class ChaosSetup implements PluginSetup {
     private static final List<String> DEFAULT_AUTHORS = List.of("The Portolan authors");
 
     @Override
-    public String name() {
-        return "chaos";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.directives().getFirst();
         if (!directive.block().isEmpty()) {

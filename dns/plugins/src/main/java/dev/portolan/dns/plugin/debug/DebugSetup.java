@@ -19,11 +19,6 @@ public final class DebugSetup implements PluginSetup {
     private static final String DNS_LOGGER_NAME = "dev.portolan.dns";
 
     @Override
-    public String name() {
-        return "debug";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         input.requireNoArguments();
         input.context().addTask(DebugSetup::enableDebugLogging);

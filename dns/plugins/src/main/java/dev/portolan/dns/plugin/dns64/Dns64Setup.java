@@ -16,11 +16,6 @@ import java.util.Optional;
  */
 public final class Dns64Setup implements PluginSetup {
     @Override
-    public String name() {
-        return "dns64";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Nat64Prefix prefix = Nat64Prefix.WELL_KNOWN;
         boolean translateAll = false;

@@ -20,11 +20,6 @@ public final class DnssecSetup implements PluginSetup {
     private static final int DEFAULT_CACHE_CAPACITY = 10_000;
 
     @Override
-    public String name() {
-        return "dnssec";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
         List<DomainName> zones = input.zonesOrBlock(directive.args());

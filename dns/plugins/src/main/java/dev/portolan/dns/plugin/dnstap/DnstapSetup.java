@@ -35,11 +35,6 @@ public final class DnstapSetup implements PluginSetup {
     private static final int QUEUE_UNIT = 10_000;
 
     @Override
-    public String name() {
-        return "dnstap";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         List<DnstapSink> sinks = new ArrayList<>();
         for (Directive directive : input.directives()) {

@@ -21,11 +21,6 @@ public final class ErraticSetup implements PluginSetup {
     private static final int DEFAULT_PERIOD = 2;
 
     @Override
-    public String name() {
-        return "erratic";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         List<DomainName> zones = List.of();
         Optional<Integer> dropEvery = Optional.empty();

@@ -30,11 +30,6 @@ public final class ErrorsSetup implements PluginSetup {
     private static final String SHOW_FIRST = "show_first";
 
     @Override
-    public String name() {
-        return "errors";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
         if (!directive.args().isEmpty() && !directive.argValues().equals(List.of("stdout"))) {

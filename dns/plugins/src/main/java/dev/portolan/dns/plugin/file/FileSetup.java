@@ -35,11 +35,6 @@ public final class FileSetup implements PluginSetup {
     public static final Duration DEFAULT_RELOAD_INTERVAL = Duration.ofMinutes(1);
 
     @Override
-    public String name() {
-        return "file";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Map<DomainName, FilePlugin.ServedZone> zones = new HashMap<>();
         List<ReloadGroup> groups = new ArrayList<>();
@@ -93,7 +88,7 @@ public final class FileSetup implements PluginSetup {
             }
         }
         Path file = input.resolvePath(args.getFirst().text());
-        var responder = new ZoneResponder(name(), fallthrough, input.rules());
+        var responder = new ZoneResponder("file", fallthrough, input.rules());
         List<ZoneFileLoader> loaders = new ArrayList<>();
         for (DomainName origin : input.zonesOrBlock(args.subList(1, args.size()))) {
             var loader = new ZoneFileLoader(file, origin, reloadByMtime, changes);

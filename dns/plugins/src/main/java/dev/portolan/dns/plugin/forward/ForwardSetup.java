@@ -18,11 +18,6 @@ import java.util.function.Supplier;
  */
 public final class ForwardSetup implements PluginSetup {
     @Override
-    public String name() {
-        return "forward";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         List<ZoneForwarder> forwarders = new ArrayList<>();
         Supplier<Optional<UpstreamObserver>> observer =

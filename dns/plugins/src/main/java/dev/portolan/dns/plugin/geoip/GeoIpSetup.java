@@ -12,11 +12,6 @@ import java.util.Optional;
 /** Parses the Corefile directive {@code geoip DBFILE { edns-subnet }} and opens the database. */
 public final class GeoIpSetup implements PluginSetup {
     @Override
-    public String name() {
-        return "geoip";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
         Path file = input.resolvePath(directive.singleArg());

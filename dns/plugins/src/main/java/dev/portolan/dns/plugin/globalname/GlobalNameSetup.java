@@ -44,11 +44,6 @@ public final class GlobalNameSetup implements PluginSetup {
     }
 
     @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
         List<GlobalZone.NameServer> nameServers = new ArrayList<>();
@@ -68,7 +63,7 @@ public final class GlobalNameSetup implements PluginSetup {
             }
         }
         input.context().markFederated();
-        input.context().readyWhen(name(), () -> catalog.current().isPresent());
+        input.context().readyWhen(NAME, () -> catalog.current().isPresent());
         return Optional.of(
                 new GlobalNamePlugin(
                         new GlobalNamePlugin.Settings(

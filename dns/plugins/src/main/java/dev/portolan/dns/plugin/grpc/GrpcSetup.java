@@ -29,11 +29,6 @@ public final class GrpcSetup implements PluginSetup {
     private static final String UNIX_SCHEME = "unix://";
 
     @Override
-    public String name() {
-        return GrpcPlugin.NAME;
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
         var common = new UpstreamOptions(directive, input);

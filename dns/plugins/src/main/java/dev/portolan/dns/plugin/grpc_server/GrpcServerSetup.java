@@ -15,11 +15,6 @@ import java.util.Set;
  */
 public final class GrpcServerSetup implements PluginSetup {
     @Override
-    public String name() {
-        return "grpc_server";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         HttpLimits limits =
                 ListenerOptions.DEFAULT

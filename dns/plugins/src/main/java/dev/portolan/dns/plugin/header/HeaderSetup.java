@@ -17,11 +17,6 @@ import java.util.Optional;
 /** Parses the Corefile directive {@code header { query|response set|clear FLAGS... }}. */
 public final class HeaderSetup implements PluginSetup {
     @Override
-    public String name() {
-        return "header";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         List<Rule> queryRules = new ArrayList<>();
         List<Rule> responseRules = new ArrayList<>();

@@ -19,11 +19,6 @@ public final class HealthSetup implements PluginSetup {
     private static final int DEFAULT_PORT = 8080;
 
     @Override
-    public String name() {
-        return "health";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
         if (directive.args().size() > 1) {

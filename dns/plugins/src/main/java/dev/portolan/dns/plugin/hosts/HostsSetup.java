@@ -26,11 +26,6 @@ public final class HostsSetup implements PluginSetup {
     private static final int DEFAULT_TTL_SECONDS = 3600;
 
     @Override
-    public String name() {
-        return "hosts";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
         List<CorefileToken> args = directive.args();

@@ -15,11 +15,6 @@ import java.util.Set;
  */
 public final class HttpsSetup implements PluginSetup {
     @Override
-    public String name() {
-        return "https";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         HttpLimits limits =
                 ListenerOptions.DEFAULT

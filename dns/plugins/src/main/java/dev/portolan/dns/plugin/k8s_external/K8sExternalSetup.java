@@ -22,11 +22,6 @@ public final class K8sExternalSetup implements PluginSetup {
     private static final int MAX_TTL_SECONDS = 3600;
 
     @Override
-    public String name() {
-        return "k8s_external";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
         List<DomainName> zones = input.zonesOrBlock(directive.args());

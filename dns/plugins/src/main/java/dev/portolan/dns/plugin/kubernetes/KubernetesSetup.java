@@ -33,11 +33,6 @@ public final class KubernetesSetup implements PluginSetup {
     }
 
     @Override
-    public String name() {
-        return "kubernetes";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
         List<DomainName> zones = input.zonesOrBlock(directive.args());
@@ -58,7 +53,7 @@ public final class KubernetesSetup implements PluginSetup {
         ServerContext parts = input.context();
         parts.addStartupTask(() ->
                 startWatching(source, options.watchRequest(), listener, updater, startupTimeout));
-        parts.readyWhen(name(), updater::isSynced);
+        parts.readyWhen("kubernetes", updater::isSynced);
         parts.share(ServedCluster.class, cluster);
         return Optional.of(new KubernetesPlugin(cluster, input.rules()));
     }

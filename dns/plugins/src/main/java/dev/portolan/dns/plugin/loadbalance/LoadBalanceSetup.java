@@ -22,11 +22,6 @@ public final class LoadBalanceSetup implements PluginSetup {
     private static final Duration DEFAULT_RELOAD_INTERVAL = Duration.ofSeconds(30);
 
     @Override
-    public String name() {
-        return "loadbalance";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
         boolean weighted = isWeighted(directive);

@@ -10,11 +10,6 @@ import java.util.Optional;
 /** Parses the Corefile directive {@code local { localhost_prefix on|off }}. */
 public final class LocalSetup implements PluginSetup {
     @Override
-    public String name() {
-        return "local";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         boolean answersPrefix = true;
         for (Directive directive : input.directives()) {

@@ -20,11 +20,6 @@ import java.util.Set;
 /** Parses the Corefile directive {@code log [ZONES...] [FORMAT] { class CLASSES... }}. */
 public final class LogSetup implements PluginSetup {
     @Override
-    public String name() {
-        return "log";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         List<Rule> rules = new ArrayList<>();
         for (Directive directive : input.directives()) {

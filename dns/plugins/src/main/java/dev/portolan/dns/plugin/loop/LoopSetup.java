@@ -18,11 +18,6 @@ public final class LoopSetup implements PluginSetup {
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
 
     @Override
-    public String name() {
-        return "loop";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
         input.requireNoArguments();
@@ -38,7 +33,7 @@ public final class LoopSetup implements PluginSetup {
                         RETRY_INTERVAL);
         input.context().addTask(plugin::start);
         input.context().configureBlock(options -> options.enabledWhile(() -> !plugin.isLooping()));
-        input.context().readyWhen(name(), () -> !plugin.isLooping());
+        input.context().readyWhen("loop", () -> !plugin.isLooping());
         return Optional.of(plugin);
     }
 

@@ -13,11 +13,6 @@ import java.util.Optional;
  */
 public final class MetadataSetup implements PluginSetup {
     @Override
-    public String name() {
-        return "metadata";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
         if (!directive.block().isEmpty()) {

@@ -17,11 +17,6 @@ import java.util.Optional;
  */
 public final class MinimalSetup implements PluginSetup {
     @Override
-    public String name() {
-        return "minimal";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         input.requireNoArguments();
         return Optional.of(new MinimalPlugin());

@@ -15,11 +15,6 @@ public final class MultisocketSetup implements PluginSetup {
     private static final int MAX_SOCKETS = 1024;
 
     @Override
-    public String name() {
-        return "multisocket";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.directives().getFirst();
         if (input.directives().size() > 1

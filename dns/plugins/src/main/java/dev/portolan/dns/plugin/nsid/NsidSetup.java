@@ -20,11 +20,6 @@ import java.util.Optional;
  */
 public final class NsidSetup implements PluginSetup {
     @Override
-    public String name() {
-        return "nsid";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
         if (!directive.block().isEmpty()) {

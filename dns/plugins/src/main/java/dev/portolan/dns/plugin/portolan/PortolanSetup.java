@@ -60,11 +60,6 @@ public final class PortolanSetup implements PluginSetup {
         this.externalClientLocation = externalClientLocation;
     }
 
-    @Override
-    public String name() {
-        return name;
-    }
-
     /**
      * Creates the plugin, and marks the Corefile as federated, which means that it needs a current
      * catalog of exported services. The input's rules decide whether responses follow CoreDNS or,

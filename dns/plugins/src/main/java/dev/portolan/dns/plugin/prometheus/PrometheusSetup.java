@@ -23,11 +23,6 @@ public final class PrometheusSetup implements PluginSetup {
     private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     @Override
-    public String name() {
-        return "prometheus";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
         ServerContext context = input.context();
@@ -66,7 +61,7 @@ public final class PrometheusSetup implements PluginSetup {
                 ProcessMetrics.registerProcessMetrics(registry);
                 return ProcessMetrics.registerPluginGauges(
                         context.servedBlocks().stream()
-                                .filter(block -> block.plugins().contains(name()))
+                                .filter(block -> block.plugins().contains("prometheus"))
                                 .toList(),
                         registry);
             });

@@ -23,11 +23,6 @@ public final class ReadySetup implements PluginSetup {
     private static final int DEFAULT_PORT = 8181;
 
     @Override
-    public String name() {
-        return "ready";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
         if (directive.args().size() > 1) {

@@ -21,11 +21,6 @@ public final class ReloadSetup implements PluginSetup {
     private static final Duration MIN_JITTER = Duration.ofSeconds(1);
 
     @Override
-    public String name() {
-        return "reload";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
         if (directive.args().size() > 2 || !directive.block().isEmpty()) {

@@ -16,11 +16,6 @@ import java.util.Optional;
  */
 public final class RewriteSetup implements PluginSetup {
     @Override
-    public String name() {
-        return "rewrite";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         List<RewriteRule> rules = new ArrayList<>();
         for (Directive directive : input.directives()) {

@@ -22,11 +22,6 @@ public final class RootSetup implements PluginSetup {
     private static final Logger log = LoggerFactory.getLogger(RootSetup.class);
 
     @Override
-    public String name() {
-        return "root";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         for (Directive directive : input.directives()) {
             String path = directive.singleArg();

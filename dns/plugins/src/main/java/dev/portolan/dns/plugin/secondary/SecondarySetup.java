@@ -32,11 +32,6 @@ public final class SecondarySetup implements PluginSetup {
     private static final int DNS_PORT = 53;
 
     @Override
-    public String name() {
-        return "secondary";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         List<SecondaryPlugin.ZoneGroup> groups = new ArrayList<>();
         for (Directive directive : input.directives()) {
@@ -77,7 +72,7 @@ public final class SecondarySetup implements PluginSetup {
                         input.context().zoneChanges());
         input.context().addTask(zones::start);
         return new SecondaryPlugin.ZoneGroup(
-                zones, new ZoneResponder(name(), fallthrough, input.rules()));
+                zones, new ZoneResponder("secondary", fallthrough, input.rules()));
     }
 
     private static List<InetSocketAddress> parsePrimaries(Directive line) {

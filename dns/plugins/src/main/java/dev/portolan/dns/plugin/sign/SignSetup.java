@@ -25,11 +25,6 @@ public final class SignSetup implements PluginSetup {
     private static final String DEFAULT_DIRECTORY = "/var/lib/coredns";
 
     @Override
-    public String name() {
-        return "sign";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         for (Directive directive : input.directives()) {
             for (SignedZoneFile file : parseZoneFiles(directive, input)) {

@@ -13,11 +13,6 @@ import java.util.Optional;
  */
 public final class StrictSetup implements PluginSetup {
     @Override
-    public String name() {
-        return "strict";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         input.requireNoArguments();
         input.context().share(AnswerRules.class, AnswerRules.RFC);

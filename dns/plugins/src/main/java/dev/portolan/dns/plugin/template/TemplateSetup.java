@@ -45,11 +45,6 @@ public final class TemplateSetup implements PluginSetup {
     private static final int MAX_EXTENDED_ERROR_CODE = 0xffff;
 
     @Override
-    public String name() {
-        return TemplatePlugin.NAME;
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         List<TemplateRule> rules = new ArrayList<>();
         for (Directive directive : input.directives()) {

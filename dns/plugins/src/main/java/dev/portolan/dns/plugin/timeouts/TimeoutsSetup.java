@@ -19,11 +19,6 @@ public final class TimeoutsSetup implements PluginSetup {
     private static final Duration MAX_TIMEOUT = Duration.ofHours(24);
 
     @Override
-    public String name() {
-        return "timeouts";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         for (Directive directive : input.directives()) {
             if (!directive.args().isEmpty()) {

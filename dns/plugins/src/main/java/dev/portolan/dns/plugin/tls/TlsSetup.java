@@ -20,11 +20,6 @@ public final class TlsSetup implements PluginSetup {
             Set.of("acme", "email", "ca", "storage", "ca_root", "resolver");
 
     @Override
-    public String name() {
-        return "tls";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         if (input.directives().size() > 1) {
             throw input.directives()

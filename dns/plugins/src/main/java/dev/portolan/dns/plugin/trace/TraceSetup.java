@@ -25,11 +25,6 @@ public final class TraceSetup implements PluginSetup {
     private static final String DEFAULT_SERVICE = "coredns";
 
     @Override
-    public String name() {
-        return "trace";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         TraceSettings settings = parseSettings(input.singleDirective());
         var plugin = new TracePlugin(settings);

@@ -30,11 +30,6 @@ public final class TransferSetup implements PluginSetup {
     private static final int DNS_PORT = 53;
 
     @Override
-    public String name() {
-        return "transfer";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         List<TransferRule> rules = new ArrayList<>();
         for (Directive directive : input.directives()) {

@@ -33,11 +33,6 @@ public final class TsigSetup implements PluginSetup {
     private static final Logger log = LoggerFactory.getLogger(TsigSetup.class);
 
     @Override
-    public String name() {
-        return "tsig";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Map<DomainName, byte[]> keys = new HashMap<>();
         TsigSettings.CodeSet types = TsigSettings.CodeSet.NONE;

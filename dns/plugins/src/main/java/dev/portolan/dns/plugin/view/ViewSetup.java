@@ -24,11 +24,6 @@ public final class ViewSetup implements PluginSetup {
             QueryFunctions.environment(Function.identity());
 
     @Override
-    public String name() {
-        return "view";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
         String viewName = directive.singleArg();

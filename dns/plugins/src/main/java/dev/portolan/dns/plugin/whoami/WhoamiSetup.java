@@ -20,11 +20,6 @@ import java.util.Optional;
  */
 public final class WhoamiSetup implements PluginSetup {
     @Override
-    public String name() {
-        return "whoami";
-    }
-
-    @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
         if (!directive.args().isEmpty() || !directive.block().isEmpty()) {

@@ -36,6 +36,7 @@ final class CachePluginFixture {
         this.upstream = upstream;
         this.plugin =
                 PluginSetupRunner.plugin(
+                        "cache",
                         new CacheSetup(),
                         "cache {\n" + lines + "\n}",
                         () -> now,

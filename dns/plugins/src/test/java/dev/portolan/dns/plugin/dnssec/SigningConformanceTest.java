@@ -62,6 +62,7 @@ class SigningConformanceTest {
         key = DnssecKeyFiles.write(directory.resolve("Kzone"), origin, DnssecKeyFiles.KSK_FLAGS);
         plugin =
                 PluginSetupRunner.plugin(
+                        "dnssec",
                         new DnssecSetup(),
                         "dnssec "
                                 + origin

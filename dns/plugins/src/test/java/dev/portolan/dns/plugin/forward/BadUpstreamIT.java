@@ -43,6 +43,7 @@ class BadUpstreamIT {
                 })) {
             Plugin forward =
                     PluginSetupRunner.plugin(
+                            "forward",
                             new ForwardSetup(),
                             "forward . " + upstream.address() + " {\nforce_tcp\nmax_fails 0\n}",
                             () -> Instant.EPOCH,

@@ -35,7 +35,7 @@ final class ForwardFixture implements AutoCloseable {
         var parts = new ServerContext();
         Plugin plugin =
                 PluginSetupRunner.plugin(
-                        new ForwardSetup(), directives, () -> Instant.EPOCH, parts);
+                        "forward", new ForwardSetup(), directives, () -> Instant.EPOCH, parts);
         parts.tasks().forEach(task -> resources.add(task.get()));
         return plugin;
     }

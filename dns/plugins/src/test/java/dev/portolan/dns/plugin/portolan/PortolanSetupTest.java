@@ -65,6 +65,7 @@ class PortolanSetupTest {
 
     private static Plugin setUp(String line) {
         return PluginSetupRunner.plugin(
+                "portolan",
                 new PortolanSetup("portolan", Optional::empty, ClientLocation.anywhere()),
                 "portolan clusterset.local {\n" + line + "\n}",
                 () -> Instant.EPOCH,

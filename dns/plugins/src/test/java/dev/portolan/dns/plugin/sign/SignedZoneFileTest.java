@@ -101,6 +101,7 @@ class SignedZoneFileTest {
     void directiveFindsKeysInDirectory() throws Exception {
         var context = new ServerContext();
         PluginSetupRunner.setUp(
+                "sign",
                 new SignSetup(),
                 "sign %s/db.example.org example.org {\nkey directory %s\ndirectory %s\n}"
                         .formatted(directory, directory, directory),
