@@ -29,9 +29,7 @@ public final class UpstreamOptions {
     private Optional<String> serverName = Optional.empty();
 
     public UpstreamOptions(Directive directive, SetupInput input) {
-        if (directive.args().size() < 2) {
-            throw directive.wrongArguments();
-        }
+        directive.requireMinArgs(2);
         this.directive = directive;
         this.input = input;
     }
@@ -43,9 +41,7 @@ public final class UpstreamOptions {
     public boolean parseProperty(Directive line) {
         switch (line.keyword()) {
             case "except" -> {
-                if (line.args().isEmpty()) {
-                    throw line.wrongArguments();
-                }
+                line.requireMinArgs(1);
                 except = input.zonesOrBlock(line.args());
             }
             case "policy" -> policy = UpstreamOrder.Policy.of(line);

@@ -23,6 +23,27 @@ public record Directive(CorefileToken name, List<CorefileToken> args, List<Direc
         return name.text();
     }
 
+    /** Throws {@link #wrongArguments} unless there are {@code min} to {@code max} arguments. */
+    public void requireArgs(int min, int max) {
+        if (args.size() < min || args.size() > max) {
+            throw wrongArguments();
+        }
+    }
+
+    public void requireMinArgs(int min) {
+        requireArgs(min, Integer.MAX_VALUE);
+    }
+
+    public void requireNoArgs() {
+        requireArgs(0, 0);
+    }
+
+    public void requireNoBlock() {
+        if (!block.isEmpty()) {
+            throw wrongArguments();
+        }
+    }
+
     /** Returns an exception with CoreDNS's message for a wrong number of arguments. */
     public CorefileException wrongArguments() {
         CorefileToken last = args.isEmpty() ? name : args.getLast();

@@ -44,9 +44,7 @@ public final class DirectiveArguments {
 
     /** Returns true for an option that is enabled by its presence, and rejects any argument. */
     public static boolean flag(Directive line) {
-        if (!line.args().isEmpty()) {
-            throw line.wrongArguments();
-        }
+        line.requireNoArgs();
         return true;
     }
 

@@ -24,9 +24,7 @@ public record HttpLimits(int maxConnections, int maxStreams) {
         HttpLimits limits = this;
         Set<String> seen = new HashSet<>();
         for (Directive directive : input.directives()) {
-            if (!directive.args().isEmpty()) {
-                throw directive.wrongArguments();
-            }
+            directive.requireNoArgs();
             for (Directive line : directive.block()) {
                 if (!properties.contains(line.keyword())) {
                     throw directive.unknownProperty(line);

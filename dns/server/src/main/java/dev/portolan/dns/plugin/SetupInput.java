@@ -45,9 +45,8 @@ public record SetupInput(
     /** Rejects the directive if it has arguments or a block. */
     public void requireNoArguments() {
         for (Directive directive : directives) {
-            if (!directive.args().isEmpty() || !directive.block().isEmpty()) {
-                throw directive.wrongArguments();
-            }
+            directive.requireNoArgs();
+            directive.requireNoBlock();
         }
     }
 

@@ -22,9 +22,8 @@ public final class BufsizeSetup implements PluginSetup {
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
-        if (directive.args().size() > 1 || !directive.block().isEmpty()) {
-            throw directive.wrongArguments();
-        }
+        directive.requireArgs(0, 1);
+        directive.requireNoBlock();
         int bytes =
                 directive.args().isEmpty()
                         ? DEFAULT_BYTES

@@ -96,9 +96,7 @@ public final class CacheSetup implements PluginSetup {
                 case "servfail" -> servfailTtl = parseServfailTtl(line);
                 case "disable" -> disable(line, input);
                 case "keepttl" -> {
-                    if (!line.args().isEmpty()) {
-                        throw line.wrongArguments();
-                    }
+                    line.requireNoArgs();
                     keepTtl = true;
                 }
                 default -> throw directive.unknownProperty(line);
@@ -106,9 +104,7 @@ public final class CacheSetup implements PluginSetup {
         }
 
         private void disable(Directive line, SetupInput input) {
-            if (line.args().isEmpty()) {
-                throw line.wrongArguments();
-            }
+            line.requireMinArgs(1);
             List<CorefileToken> zoneTokens = line.args().subList(1, line.args().size());
             List<DomainName> zones = input.zonesOrAll(zoneTokens);
             switch (line.args().getFirst().text()) {
@@ -142,9 +138,7 @@ public final class CacheSetup implements PluginSetup {
     private static CacheSettings.Retention parseRetention(
             Directive line, CacheSettings.Retention defaults) {
         List<CorefileToken> args = line.args();
-        if (args.isEmpty() || args.size() > 3) {
-            throw line.wrongArguments();
-        }
+        line.requireArgs(1, 3);
         int capacity =
                 Math.max(
                         MIN_CAPACITY,
@@ -166,9 +160,7 @@ public final class CacheSetup implements PluginSetup {
      */
     private static CacheSettings.Prefetch parsePrefetch(Directive line) {
         List<CorefileToken> args = line.args();
-        if (args.isEmpty() || args.size() > 3) {
-            throw line.wrongArguments();
-        }
+        line.requireArgs(1, 3);
         CacheSettings.Prefetch defaults = CacheSettings.Prefetch.DISABLED;
         return new CacheSettings.Prefetch(
                 DirectiveArguments.integer(args.getFirst(), 0, Integer.MAX_VALUE),

@@ -39,9 +39,7 @@ final class ServeStaleParser {
                         : DirectiveArguments.duration(args.getFirst());
         boolean verify = args.size() > 1 && isVerifyMode(args.get(1));
         int ttlIndex = verify ? 3 : 2;
-        if (args.size() > ttlIndex + 2) {
-            throw line.wrongArguments();
-        }
+        line.requireArgs(0, ttlIndex + 2);
         return new CacheSettings.ServeStale(
                 maxStaleness,
                 verify,

@@ -17,9 +17,8 @@ public final class CancelSetup implements PluginSetup {
     public Optional<Plugin> setUp(SetupInput input) {
         Duration timeout = DEFAULT_TIMEOUT;
         for (Directive directive : input.directives()) {
-            if (directive.args().size() > 1 || !directive.block().isEmpty()) {
-                throw directive.wrongArguments();
-            }
+            directive.requireArgs(0, 1);
+            directive.requireNoBlock();
             if (!directive.args().isEmpty()) {
                 timeout = DirectiveArguments.duration(directive.args().getFirst());
             }

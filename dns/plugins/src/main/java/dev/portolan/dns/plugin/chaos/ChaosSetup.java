@@ -17,9 +17,7 @@ public final class ChaosSetup implements PluginSetup {
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.directives().getFirst();
-        if (!directive.block().isEmpty()) {
-            throw directive.wrongArguments();
-        }
+        directive.requireNoBlock();
         List<String> args = directive.argValues();
         return Optional.of(
                 new ChaosPlugin(

@@ -48,9 +48,7 @@ public final class DnssecSetup implements PluginSetup {
     private static List<SigningKey> loadKeys(
             Directive line, List<DomainName> zones, SetupInput input) {
         List<CorefileToken> args = line.args();
-        if (args.size() < 2) {
-            throw line.wrongArguments();
-        }
+        line.requireMinArgs(2);
         if (!args.getFirst().text().equals("file")) {
             throw DirectiveArguments.error(
                     args.getFirst(),

@@ -49,9 +49,7 @@ public final class DnstapSetup implements PluginSetup {
 
     private static DnstapSettings parseSettings(Directive directive) {
         List<CorefileToken> args = directive.args();
-        if (args.isEmpty() || args.size() > 4) {
-            throw directive.wrongArguments();
-        }
+        directive.requireArgs(1, 4);
         boolean full = args.size() > 1;
         if (full && !args.get(1).text().equals("full")) {
             throw DirectiveArguments.error(args.get(1), "expected 'full' after the socket");
@@ -112,9 +110,7 @@ public final class DnstapSetup implements PluginSetup {
     }
 
     private static Set<Message.Type> parseTypes(Directive line) {
-        if (line.args().isEmpty()) {
-            throw line.wrongArguments();
-        }
+        line.requireMinArgs(1);
         Set<Message.Type> types = EnumSet.noneOf(Message.Type.class);
         for (CorefileToken token : line.args()) {
             types.add(

@@ -59,9 +59,7 @@ public final class ErraticSetup implements PluginSetup {
     }
 
     private static int parsePeriod(Directive line, int maxArgs) {
-        if (line.args().size() > maxArgs) {
-            throw line.wrongArguments();
-        }
+        line.requireArgs(0, maxArgs);
         return line.args().isEmpty()
                 ? DEFAULT_PERIOD
                 : DirectiveArguments.integer(line.args().getFirst(), 0, Integer.MAX_VALUE);

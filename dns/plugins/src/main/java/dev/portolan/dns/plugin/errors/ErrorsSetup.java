@@ -39,9 +39,7 @@ public final class ErrorsSetup implements PluginSetup {
         for (Directive line : directive.block()) {
             switch (line.keyword()) {
                 case "stacktrace" -> {
-                    if (!line.args().isEmpty()) {
-                        throw line.wrongArguments();
-                    }
+                    line.requireNoArgs();
                 }
                 case "consolidate" ->
                         consolidators.add(
@@ -57,9 +55,7 @@ public final class ErrorsSetup implements PluginSetup {
 
     private static ErrorConsolidator.Rule parseRule(Directive line) {
         List<CorefileToken> args = line.args();
-        if (args.size() < 2 || args.size() > 4) {
-            throw line.wrongArguments();
-        }
+        line.requireArgs(2, 4);
         Duration period = DirectiveArguments.duration(args.getFirst());
         Level level = Level.ERROR;
         boolean showFirst = args.size() > 2 && args.getLast().text().equals(SHOW_FIRST);

@@ -67,9 +67,7 @@ public final class FileSetup implements PluginSetup {
             Map<DomainName, FilePlugin.ServedZone> zones,
             ZoneChangeNotifier changes) {
         List<CorefileToken> args = directive.args();
-        if (args.isEmpty()) {
-            throw directive.wrongArguments();
-        }
+        directive.requireMinArgs(1);
         Duration reloadInterval = DEFAULT_RELOAD_INTERVAL;
         boolean reloadByMtime = false;
         List<DomainName> fallthrough = List.of();

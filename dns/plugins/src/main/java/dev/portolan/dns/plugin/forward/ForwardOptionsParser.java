@@ -138,9 +138,7 @@ final class ForwardOptionsParser {
 
     /** Parses {@code health_check DURATION [no_rec] [domain NAME]}. */
     private void parseHealthCheck(Directive line) {
-        if (line.args().isEmpty()) {
-            throw line.wrongArguments();
-        }
+        line.requireMinArgs(1);
         checkInterval = DirectiveArguments.positiveDuration(line, line.args().getFirst());
         for (int i = 1; i < line.args().size(); i++) {
             CorefileToken token = line.args().get(i);
@@ -193,9 +191,7 @@ final class ForwardOptionsParser {
     }
 
     private static Set<Integer> parseRcodes(Directive line) {
-        if (line.args().isEmpty()) {
-            throw line.wrongArguments();
-        }
+        line.requireMinArgs(1);
         Set<Integer> codes = new HashSet<>();
         for (CorefileToken token : line.args()) {
             int code = Rcode.value(token.text());

@@ -20,9 +20,7 @@ public final class GeoIpSetup implements PluginSetup {
             if (!line.keyword().equals("edns-subnet")) {
                 throw directive.unknownProperty(line);
             }
-            if (!line.args().isEmpty()) {
-                throw line.wrongArguments();
-            }
+            line.requireNoArgs();
             useClientSubnet = true;
         }
         try {

@@ -53,9 +53,7 @@ public final class GlobalNameSetup implements PluginSetup {
             switch (line.keyword()) {
                 case "ns" -> nameServers.add(parseNameServer(line));
                 case "spill" -> {
-                    if (line.args().size() != 1) {
-                        throw line.wrongArguments();
-                    }
+                    line.requireArgs(1, 1);
                     spillPercent = DirectiveArguments.integer(line.args().getFirst(), 1, 100);
                 }
                 case "fallthrough" -> fallthrough = Optional.of(input.zonesOrAll(line.args()));
@@ -78,9 +76,7 @@ public final class GlobalNameSetup implements PluginSetup {
 
     /** Parses {@code ns NAME [ADDRESS...]}. */
     private static GlobalZone.NameServer parseNameServer(Directive line) {
-        if (line.args().isEmpty()) {
-            throw line.wrongArguments();
-        }
+        line.requireMinArgs(1);
         CorefileToken name = line.args().getFirst();
         List<byte[]> addresses = new ArrayList<>();
         for (CorefileToken token : line.args().subList(1, line.args().size())) {

@@ -21,9 +21,7 @@ public final class HealthSetup implements PluginSetup {
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
-        if (directive.args().size() > 1) {
-            throw directive.wrongArguments();
-        }
+        directive.requireArgs(0, 1);
         for (Directive line : directive.block()) {
             if (!line.keyword().equals("lameduck") || line.args().size() != 1) {
                 throw line.wrongArguments();

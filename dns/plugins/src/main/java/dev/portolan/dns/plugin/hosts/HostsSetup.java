@@ -50,9 +50,7 @@ public final class HostsSetup implements PluginSetup {
                 }
                 case "fallthrough" -> fallthrough = input.zonesOrAll(line.args());
                 case "fallthrough_unsupported" -> {
-                    if (!line.args().isEmpty()) {
-                        throw line.wrongArguments();
-                    }
+                    line.requireNoArgs();
                     fallthroughUnsupported = true;
                 }
                 default -> {

@@ -37,9 +37,7 @@ public final class K8sExternalSetup implements PluginSetup {
                     ttl = DirectiveArguments.integer(line.args().getFirst(), 0, MAX_TTL_SECONDS);
                 }
                 case "headless" -> {
-                    if (!line.args().isEmpty()) {
-                        throw line.wrongArguments();
-                    }
+                    line.requireNoArgs();
                     headless = true;
                 }
                 case "fallthrough" -> fallthrough = Optional.of(input.zonesOrAll(line.args()));

@@ -161,9 +161,7 @@ final class KubernetesOptionsParser {
 
     /** Parses {@code ignore empty_service}. Further arguments are ignored, as in CoreDNS. */
     private static boolean parseIgnore(Directive line) {
-        if (line.args().isEmpty()) {
-            throw line.wrongArguments();
-        }
+        line.requireMinArgs(1);
         String value = line.argValues().getFirst();
         if (!value.equals("empty_service")) {
             throw line.error("unable to parse ignore value: '" + value + "'");
@@ -172,9 +170,7 @@ final class KubernetesOptionsParser {
     }
 
     private static List<String> requireArgs(Directive line) {
-        if (line.args().isEmpty()) {
-            throw line.wrongArguments();
-        }
+        line.requireMinArgs(1);
         return line.argValues();
     }
 

@@ -40,9 +40,7 @@ public final class LoadBalanceSetup implements PluginSetup {
                     reloadInterval = DirectiveArguments.duration(line.args().getFirst());
                 }
                 case "prefer" -> {
-                    if (line.args().isEmpty()) {
-                        throw line.wrongArguments();
-                    }
+                    line.requireMinArgs(1);
                     line.args().stream().map(DirectiveArguments::network).forEach(preferred::add);
                 }
                 default -> throw directive.unknownProperty(line);

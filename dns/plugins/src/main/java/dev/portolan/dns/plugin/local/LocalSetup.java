@@ -13,9 +13,7 @@ public final class LocalSetup implements PluginSetup {
     public Optional<Plugin> setUp(SetupInput input) {
         boolean answersPrefix = true;
         for (Directive directive : input.directives()) {
-            if (!directive.args().isEmpty()) {
-                throw directive.wrongArguments();
-            }
+            directive.requireNoArgs();
             for (Directive line : directive.block()) {
                 if (!line.keyword().equals("localhost_prefix")) {
                     throw directive.unknownProperty(line);

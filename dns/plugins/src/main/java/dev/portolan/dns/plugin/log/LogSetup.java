@@ -41,9 +41,7 @@ public final class LogSetup implements PluginSetup {
             if (!line.keyword().equals("class")) {
                 throw directive.unknownProperty(line);
             }
-            if (line.args().isEmpty()) {
-                throw line.wrongArguments();
-            }
+            line.requireMinArgs(1);
             for (CorefileToken token : line.args()) {
                 classes.add(parseClass(token));
             }

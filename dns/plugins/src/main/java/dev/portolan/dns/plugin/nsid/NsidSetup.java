@@ -22,9 +22,7 @@ public final class NsidSetup implements PluginSetup {
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
-        if (!directive.block().isEmpty()) {
-            throw directive.wrongArguments();
-        }
+        directive.requireNoBlock();
         String data =
                 directive.args().isEmpty()
                         ? LocalHostName.get()

@@ -32,14 +32,10 @@ public final class PrometheusSetup implements PluginSetup {
                 throw line.error(
                         line.keyword() + " is not available in Portolan: remove this option");
             }
-            if (!line.args().isEmpty()) {
-                throw line.wrongArguments();
-            }
+            line.requireNoArgs();
             context.addTask(() -> ProcessMetrics.registerJvmMetrics(registry));
         }
-        if (directive.args().size() > 1) {
-            throw directive.wrongArguments();
-        }
+        directive.requireArgs(0, 1);
         InetSocketAddress address =
                 directive.args().isEmpty()
                         ? new InetSocketAddress("localhost", DEFAULT_PORT)

@@ -25,9 +25,7 @@ public final class ReadySetup implements PluginSetup {
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
-        if (directive.args().size() > 1) {
-            throw directive.wrongArguments();
-        }
+        directive.requireArgs(0, 1);
         boolean continuously = false;
         for (Directive line : directive.block()) {
             if (!line.keyword().equals("monitor")) {

@@ -23,9 +23,8 @@ public final class ReloadSetup implements PluginSetup {
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
-        if (directive.args().size() > 2 || !directive.block().isEmpty()) {
-            throw directive.wrongArguments();
-        }
+        directive.requireArgs(0, 2);
+        directive.requireNoBlock();
         Duration interval =
                 directive.args().isEmpty()
                         ? DEFAULT_INTERVAL

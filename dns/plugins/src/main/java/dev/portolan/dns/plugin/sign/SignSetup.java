@@ -36,9 +36,7 @@ public final class SignSetup implements PluginSetup {
 
     private static List<SignedZoneFile> parseZoneFiles(Directive directive, SetupInput input) {
         List<CorefileToken> args = directive.args();
-        if (args.isEmpty()) {
-            throw directive.wrongArguments();
-        }
+        directive.requireMinArgs(1);
         List<DomainName> zones = input.zonesOrBlock(args.subList(1, args.size()));
         Path directory = input.resolvePath(DEFAULT_DIRECTORY);
         List<Directive> keyLines = new ArrayList<>();
@@ -72,9 +70,7 @@ public final class SignSetup implements PluginSetup {
 
     /** Reads the keys named by {@code key file KEY...} or {@code key directory DIR...}. */
     private static List<SigningKey> readKeys(Directive line, DomainName zone, SetupInput input) {
-        if (line.args().size() < 2) {
-            throw line.wrongArguments();
-        }
+        line.requireMinArgs(2);
         List<SigningKey> keys = new ArrayList<>();
         for (CorefileToken token : line.args().subList(1, line.args().size())) {
             Path path = input.resolvePath(token.text());

@@ -98,9 +98,7 @@ public final class TemplateSetup implements PluginSetup {
 
         TemplateRule parse() {
             List<CorefileToken> args = directive.args();
-            if (args.size() < 2) {
-                throw directive.wrongArguments();
-            }
+            directive.requireMinArgs(2);
             CorefileToken recordClass = args.get(0);
             CorefileToken type = args.get(1);
             directive.block().forEach(this::parseOption);
@@ -147,16 +145,12 @@ public final class TemplateSetup implements PluginSetup {
         }
 
         private static List<CorefileToken> requireArguments(Directive line) {
-            if (line.args().isEmpty()) {
-                throw line.wrongArguments();
-            }
+            line.requireMinArgs(1);
             return line.args();
         }
 
         private void parseVariable(Directive line) {
-            if (line.args().size() < 2) {
-                throw line.wrongArguments();
-            }
+            line.requireMinArgs(2);
             String name = line.args().getFirst().text();
             if (!name.matches("[A-Za-z_][A-Za-z0-9_]*")) {
                 throw line.error("\"" + name + "\" is not a valid variable name");

@@ -21,9 +21,7 @@ public final class TimeoutsSetup implements PluginSetup {
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
         for (Directive directive : input.directives()) {
-            if (!directive.args().isEmpty()) {
-                throw directive.wrongArguments();
-            }
+            directive.requireNoArgs();
             if (directive.block().isEmpty()) {
                 throw directive.error("timeouts block with no timeouts specified");
             }

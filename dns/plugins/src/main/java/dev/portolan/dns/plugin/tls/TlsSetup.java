@@ -42,9 +42,7 @@ public final class TlsSetup implements PluginSetup {
                             .orElseThrow(
                                     () -> line.error("unknown authentication type '" + mode + "'"));
         }
-        if (directive.args().size() < 2 || directive.args().size() > 3) {
-            throw directive.wrongArguments();
-        }
+        directive.requireArgs(2, 3);
         List<Path> files = directive.argValues().stream().map(input::resolvePath).toList();
         try {
             ReloadingTlsConfig tls = ReloadingTlsConfig.load(files, clientAuth);

@@ -34,9 +34,7 @@ public final class TraceSetup implements PluginSetup {
 
     private static TraceSettings parseSettings(Directive directive) {
         List<CorefileToken> args = directive.args();
-        if (args.size() > 2) {
-            throw directive.wrongArguments();
-        }
+        directive.requireArgs(0, 2);
         Collector collector = args.size() == 2 ? parseCollector(args.getFirst()) : Collector.ZIPKIN;
         URI url =
                 args.isEmpty()
@@ -117,9 +115,7 @@ public final class TraceSetup implements PluginSetup {
      * of becoming its child. Zipkin merges the two spans.
      */
     private static boolean parseClientServer(Directive line, Collector collector) {
-        if (line.args().size() > 1) {
-            throw line.wrongArguments();
-        }
+        line.requireArgs(0, 1);
         if (collector != Collector.ZIPKIN) {
             throw line.error("client_server requires the endpoint type zipkin");
         }
@@ -175,9 +171,7 @@ public final class TraceSetup implements PluginSetup {
     }
 
     private static double parseAnalyticsRate(Directive line, Collector collector) {
-        if (line.args().size() > 1) {
-            throw line.wrongArguments();
-        }
+        line.requireArgs(0, 1);
         if (collector != Collector.DATADOG) {
             throw line.error("datadog_analytics_rate requires the endpoint type datadog");
         }

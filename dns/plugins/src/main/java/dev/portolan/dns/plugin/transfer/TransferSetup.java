@@ -54,9 +54,7 @@ public final class TransferSetup implements PluginSetup {
         for (Directive line : directive.block()) {
             switch (line.keyword()) {
                 case "to" -> {
-                    if (line.args().isEmpty()) {
-                        throw line.wrongArguments();
-                    }
+                    line.requireMinArgs(1);
                     for (CorefileToken token : line.args()) {
                         if (token.text().equals("*")) {
                             allowsAll = true;

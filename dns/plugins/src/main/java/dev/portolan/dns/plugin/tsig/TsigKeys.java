@@ -44,9 +44,7 @@ public record TsigKeys(Map<DomainName, byte[]> secrets, InstantSource clock) {
      * tsig} plugin.
      */
     public static TSIG parseKeyOption(SetupInput input, Directive line) {
-        if (line.args().isEmpty() || line.args().size() > 2) {
-            throw line.wrongArguments();
-        }
+        line.requireArgs(1, 2);
         String name = line.argValues().getFirst();
         String algorithm = line.args().size() == 2 ? line.argValues().getLast() : DEFAULT_ALGORITHM;
         return input.context()

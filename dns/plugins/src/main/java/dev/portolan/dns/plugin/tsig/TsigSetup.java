@@ -42,9 +42,7 @@ public final class TsigSetup implements PluginSetup {
         for (Directive line : directive.block()) {
             switch (line.keyword()) {
                 case "secret" -> {
-                    if (line.args().size() != 2) {
-                        throw line.wrongArguments();
-                    }
+                    line.requireArgs(2, 2);
                     addKey(keys, line, line.argValues().get(0), line.argValues().get(1));
                 }
                 case "secrets" -> readKeyFile(keys, line, input);
@@ -87,9 +85,7 @@ public final class TsigSetup implements PluginSetup {
     }
 
     private static TsigSettings.CodeSet parseCodeSet(Directive line, ToIntFunction<String> toCode) {
-        if (line.args().isEmpty()) {
-            throw line.wrongArguments();
-        }
+        line.requireMinArgs(1);
         Set<Integer> codes = new HashSet<>();
         for (CorefileToken token : line.args()) {
             switch (token.text().toLowerCase(Locale.ROOT)) {

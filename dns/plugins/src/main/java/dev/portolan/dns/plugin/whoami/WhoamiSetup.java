@@ -22,9 +22,8 @@ public final class WhoamiSetup implements PluginSetup {
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
-        if (!directive.args().isEmpty() || !directive.block().isEmpty()) {
-            throw directive.wrongArguments();
-        }
+        directive.requireNoArgs();
+        directive.requireNoBlock();
         return Optional.of(new WhoamiPlugin());
     }
 
