@@ -69,11 +69,7 @@ public final class UpstreamOptions {
     public <T> List<T> upstreams(Function<String, List<T>> parser) {
         List<T> upstreams = new ArrayList<>();
         for (CorefileToken token : directive.args().subList(1, directive.args().size())) {
-            try {
-                upstreams.addAll(parser.apply(token.text()));
-            } catch (IllegalArgumentException e) {
-                throw DirectiveArguments.error(token, String.valueOf(e.getMessage()));
-            }
+            upstreams.addAll(DirectiveArguments.parse(token, parser));
         }
         if (upstreams.isEmpty()) {
             throw directive.error("no nameserver found in the given files");

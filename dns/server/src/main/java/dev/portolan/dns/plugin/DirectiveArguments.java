@@ -12,6 +12,7 @@ import dev.portolan.model.net.HostPort;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.function.Function;
 
 /**
  * Parsers for common types of directive arguments. Each throws a {@link CorefileException} with the
@@ -25,12 +26,17 @@ public final class DirectiveArguments {
 
     private DirectiveArguments() {}
 
-    public static Duration duration(CorefileToken token) {
+    /** Applies a parser, and reports its {@link IllegalArgumentException} at the token. */
+    public static <T> T parse(CorefileToken token, Function<String, T> parser) {
         try {
-            return GoDuration.parse(token.text());
+            return parser.apply(token.text());
         } catch (IllegalArgumentException e) {
             throw error(token, String.valueOf(e.getMessage()));
         }
+    }
+
+    public static Duration duration(CorefileToken token) {
+        return parse(token, GoDuration::parse);
     }
 
     /** Parses an argument of {@code line} as a duration greater than zero. */

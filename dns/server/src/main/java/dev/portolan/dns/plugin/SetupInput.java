@@ -1,7 +1,6 @@
 package dev.portolan.dns.plugin;
 
 import dev.portolan.dns.corefile.CorefileException;
-import dev.portolan.dns.corefile.CorefileProblem;
 import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.ServerKey;
@@ -75,12 +74,7 @@ public record SetupInput(
         }
         List<DomainName> zones = new ArrayList<>();
         for (CorefileToken arg : args) {
-            try {
-                zones.addAll(ServerKey.zonesOf(arg.text()));
-            } catch (IllegalArgumentException e) {
-                throw new CorefileException(
-                        CorefileProblem.at(arg, String.valueOf(e.getMessage())));
-            }
+            zones.addAll(DirectiveArguments.parse(arg, ServerKey::zonesOf));
         }
         return List.copyOf(zones);
     }

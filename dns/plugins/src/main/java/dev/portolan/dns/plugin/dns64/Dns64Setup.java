@@ -1,6 +1,5 @@
 package dev.portolan.dns.plugin.dns64;
 
-import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
@@ -23,13 +22,15 @@ public final class Dns64Setup implements PluginSetup {
         for (Directive directive : input.directives()) {
             if (!directive.args().isEmpty()) {
                 directive.singleArg();
-                prefix = parsePrefix(directive.args().getFirst());
+                prefix = DirectiveArguments.parse(directive.args().getFirst(), Nat64Prefix::parse);
             }
             for (Directive line : directive.block()) {
                 switch (line.keyword()) {
                     case "prefix" -> {
                         line.singleArg();
-                        prefix = parsePrefix(line.args().getFirst());
+                        prefix =
+                                DirectiveArguments.parse(
+                                        line.args().getFirst(), Nat64Prefix::parse);
                     }
                     case "translate_all" -> translateAll = true;
                     case "allow_ipv4" -> allowIpv4 = true;
@@ -45,13 +46,5 @@ public final class Dns64Setup implements PluginSetup {
                                 input.context().viewName(),
                                 "coredns_dns64_requests_translated",
                                 "Queries answered with synthesized AAAA records.")));
-    }
-
-    private static Nat64Prefix parsePrefix(CorefileToken token) {
-        try {
-            return Nat64Prefix.parse(token.text());
-        } catch (IllegalArgumentException e) {
-            throw DirectiveArguments.error(token, String.valueOf(e.getMessage()));
-        }
     }
 }

@@ -145,7 +145,7 @@ final class ForwardOptionsParser {
             if (token.text().equals("no_rec")) {
                 checkRecursion = false;
             } else if (token.text().equals("domain") && i + 1 < line.args().size()) {
-                checkName = parseName(line.args().get(++i));
+                checkName = DirectiveArguments.parse(line.args().get(++i), DomainName::parse);
             } else {
                 throw line.wrongArguments();
             }
@@ -162,14 +162,6 @@ final class ForwardOptionsParser {
 
     private static int parseNumber(Directive line) {
         return DirectiveArguments.integer(line.singleToken(), 0, Integer.MAX_VALUE);
-    }
-
-    private static DomainName parseName(CorefileToken token) {
-        try {
-            return DomainName.parse(token.text());
-        } catch (IllegalArgumentException e) {
-            throw DirectiveArguments.error(token, String.valueOf(e.getMessage()));
-        }
     }
 
     private static InetAddress parseAddress(Directive line) {

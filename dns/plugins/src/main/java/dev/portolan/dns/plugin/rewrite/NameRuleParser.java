@@ -4,6 +4,7 @@ import com.google.re2j.Pattern;
 
 import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.plugin.DirectiveArguments;
+import dev.portolan.dns.wire.DomainName;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +62,7 @@ final class NameRuleParser {
             throw DirectiveArguments.error(
                     from, "\"" + from.text() + "\" must not contain capture group placeholders");
         }
-        var pattern = new RewritePattern.Exact(RewriteRuleParser.parseDomainName(from));
+        var pattern = new RewritePattern.Exact(DirectiveArguments.parse(from, DomainName::parse));
         return new NameRewrite(
                 pattern,
                 RewriteRuleParser.parseReplacement(pattern, to),

@@ -180,13 +180,14 @@ final class RewriteRuleParser {
     private static RewritePattern parsePattern(List<CorefileToken> args, int trailingArguments) {
         CorefileToken name = args.get(args.size() - trailingArguments - 1);
         return args.size() == trailingArguments + 1
-                ? new RewritePattern.Exact(parseDomainName(name))
+                ? new RewritePattern.Exact(DirectiveArguments.parse(name, DomainName::parse))
                 : parsePattern(args.getFirst(), name);
     }
 
     static RewritePattern parsePattern(CorefileToken type, CorefileToken name) {
         return switch (lowerCase(type)) {
-            case "exact" -> new RewritePattern.Exact(parseDomainName(name));
+            case "exact" ->
+                    new RewritePattern.Exact(DirectiveArguments.parse(name, DomainName::parse));
             case "prefix" -> new RewritePattern.Prefix(normalize(name));
             case "suffix" -> new RewritePattern.Suffix(normalize(name));
             case "substring" -> new RewritePattern.Substring(normalize(name));
@@ -210,14 +211,6 @@ final class RewriteRuleParser {
                             .formatted(name.text(), groups));
         }
         return new NameReplacement(normalize(name), groups);
-    }
-
-    static DomainName parseDomainName(CorefileToken name) {
-        try {
-            return DomainName.parse(name.text());
-        } catch (IllegalArgumentException e) {
-            throw DirectiveArguments.error(name, String.valueOf(e.getMessage()));
-        }
     }
 
     /**

@@ -92,19 +92,11 @@ public final class TransferSetup implements PluginSetup {
     }
 
     private static HostPort parseServer(CorefileToken token) {
-        try {
-            return UpstreamAddresses.parse(token.text(), DNS_PORT);
-        } catch (IllegalArgumentException e) {
-            throw DirectiveArguments.error(token, String.valueOf(e.getMessage()));
-        }
+        return DirectiveArguments.parse(token, text -> UpstreamAddresses.parse(text, DNS_PORT));
     }
 
     private static Cidr parseNetwork(CorefileToken token, String text) {
-        try {
-            return Cidr.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw DirectiveArguments.error(token, String.valueOf(e.getMessage()));
-        }
+        return DirectiveArguments.parse(token, _ -> Cidr.parse(text));
     }
 
     private static InetAddress parseSource(Directive line) {
