@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.api.access.DefaultRoles;
 import dev.portolan.api.kube.verb.UidGenerator;
 import dev.portolan.api.schema.KindRegistry;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
@@ -124,10 +124,8 @@ public final class SystemObjectInitializer {
     }
 
     private ObjectNode newObject(String apiVersion, String kind, String name) {
-        ObjectNode object = Json.mapper().createObjectNode();
-        object.put("apiVersion", apiVersion).put("kind", kind);
-        object.putObject("metadata")
-                .put("name", name)
+        ObjectNode object = ObjectSkeleton.of(apiVersion, kind, Namespace.NONE, name);
+        object.withObjectProperty("metadata")
                 .put("uid", UidGenerator.next(random))
                 .put(
                         "creationTimestamp",

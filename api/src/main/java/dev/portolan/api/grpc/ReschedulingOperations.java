@@ -8,6 +8,7 @@ import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.Taint;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.rebalance.Rebalance;
 import dev.portolan.model.rebalance.RebalanceBudget;
 import dev.portolan.model.rebalance.RebalancePreview;
@@ -103,9 +104,6 @@ final class ReschedulingOperations {
     }
 
     private static ObjectNode newObject(String kind, String name) {
-        ObjectNode object = Json.mapper().createObjectNode();
-        object.put("apiVersion", "portolan.dev/v1alpha1").put("kind", kind);
-        object.putObject("metadata").put("name", name);
-        return object;
+        return ObjectSkeleton.of("portolan.dev/v1alpha1", kind, Namespace.NONE, name);
     }
 }

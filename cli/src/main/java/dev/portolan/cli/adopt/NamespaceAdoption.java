@@ -12,6 +12,7 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.connect.MemberApi;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.WorkloadAdoption;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.PropagationAnnotations;
@@ -68,12 +69,8 @@ public record NamespaceAdoption(
         // A tenant may be allowed to use the namespace, but not to read it.
         if (control.send("GET", path + "/" + namespace, "", "").status() == 404) {
             Document object =
-                    Document.empty()
-                            .edit(root ->
-                                    root.put("apiVersion", "v1")
-                                            .put("kind", "Namespace")
-                                            .putObject("metadata")
-                                            .put("name", namespace.name()));
+                    Document.wrap(
+                            ObjectSkeleton.of("v1", "Namespace", Namespace.NONE, namespace.name()));
             var _ =
                     ControlClient.require(
                             control.send("POST", path, JSON, object.toJson()),

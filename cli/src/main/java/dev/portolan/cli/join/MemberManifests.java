@@ -3,12 +3,12 @@ package dev.portolan.cli.join;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.schema.MemberCrds;
 import dev.portolan.cli.client.KubectlApply;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.cluster.ConnectionMode;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -106,17 +106,7 @@ public final class MemberManifests {
     }
 
     static Document object(String apiVersion, String kind, ResourceKey key) {
-        return Document.empty()
-                .edit(root -> {
-                    ObjectNode metadata =
-                            root.put("apiVersion", apiVersion)
-                                    .put("kind", kind)
-                                    .withObject("/metadata")
-                                    .put("name", key.name());
-                    if (!key.namespace().isNone()) {
-                        metadata.put("namespace", key.namespace().name());
-                    }
-                });
+        return Document.wrap(ObjectSkeleton.of(apiVersion, kind, key));
     }
 
     private static Document configured(Document deployment, MemberInstallation installation) {

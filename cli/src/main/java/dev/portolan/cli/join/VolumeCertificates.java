@@ -1,9 +1,12 @@
 package dev.portolan.cli.join;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.members.connect.SecretData;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -79,16 +82,11 @@ final class VolumeCertificates {
     }
 
     static void revokeBefore(MemberRegistry registry, ClusterName member, Instant time) {
-        registry.merge(
-                Document.empty()
-                        .edit(list -> {
-                            list.put("apiVersion", "v1").put("kind", "ConfigMap");
-                            list.withObject("/metadata")
-                                    .put("namespace", Namespace.SYSTEM.name())
-                                    .put("name", AgentObjects.REVOCATIONS.name());
-                            list.withObject("/data")
-                                    .put(AgentObjects.revocationKey(member), time.toString());
-                        }));
+        ObjectNode list =
+                ObjectSkeleton.of(
+                        "v1", "ConfigMap", Namespace.SYSTEM, AgentObjects.REVOCATIONS.name());
+        list.withObject("/data").put(AgentObjects.revocationKey(member), time.toString());
+        registry.merge(Document.wrap(list));
     }
 
     private static String require(SecretData secret, String key) {

@@ -8,6 +8,7 @@ import dev.portolan.api.schema.KubeFedNames;
 import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.autoscale.Autoscaler;
 import dev.portolan.model.cluster.Taint;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.resource.Document;
@@ -184,7 +185,7 @@ public final class FederatedObject {
 
     private Document policy(ObjectNode template, ClusterChoice clusters, ArrayNode overrides) {
         ObjectNode policy =
-                NativeManifests.create(
+                ObjectSkeleton.of(
                         NativeManifests.PORTOLAN_VERSION,
                         type.namespaced() ? PlacementPolicy.KIND : PlacementPolicy.CLUSTER_KIND,
                         type.namespaced() ? source.namespace() : Namespace.NONE,

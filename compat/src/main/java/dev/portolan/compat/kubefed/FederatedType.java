@@ -3,6 +3,7 @@ package dev.portolan.compat.kubefed;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.schema.KubeFedNames;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
@@ -121,7 +122,7 @@ public record FederatedType(String apiVersion, String kind, boolean namespaced, 
     private static Document definition(Document config) {
         String plural = config.text("spec", "federatedType", "pluralName");
         ObjectNode root =
-                NativeManifests.create(
+                ObjectSkeleton.of(
                         "apiextensions.k8s.io/v1",
                         "CustomResourceDefinition",
                         Namespace.NONE,

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.api.schema.KubeFedNames;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.WorkloadAdoption;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
@@ -77,7 +78,7 @@ public final class KubeFedCluster {
     private static Document credentials(
             Document source, KubeFedContext context, List<Translation.Problem> problems) {
         ResourceKey key = credentialsKey(source);
-        ObjectNode secret = NativeManifests.create("v1", "Secret", key.namespace(), key.name());
+        ObjectNode secret = ObjectSkeleton.of("v1", "Secret", key.namespace(), key.name());
         Optional<JsonNode> given =
                 context.get(tokenKey(source))
                         .map(found -> TargetObject.normalize(found.mutableCopy()).path("data"));
@@ -105,7 +106,7 @@ public final class KubeFedCluster {
             throw new DocumentException("spec.apiEndpoint", "is missing");
         }
         ObjectNode member =
-                NativeManifests.create(
+                ObjectSkeleton.of(
                         NativeManifests.PORTOLAN_VERSION,
                         MemberCluster.KIND,
                         Namespace.NONE,

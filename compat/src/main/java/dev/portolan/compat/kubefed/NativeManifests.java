@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
-import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.SizeLimit;
 
@@ -17,16 +16,6 @@ final class NativeManifests {
     static final String PORTOLAN_VERSION = ResourceType.PORTOLAN_GROUP + "/v1alpha1";
 
     private NativeManifests() {}
-
-    static ObjectNode create(String apiVersion, String kind, Namespace namespace, String name) {
-        ObjectNode root =
-                Json.mapper().createObjectNode().put("apiVersion", apiVersion).put("kind", kind);
-        ObjectNode metadata = root.putObject("metadata").put("name", name);
-        if (!namespace.isNone()) {
-            metadata.put("namespace", namespace.name());
-        }
-        return root;
-    }
 
     /** Returns a cluster affinity that allows one member. */
     static ObjectNode only(String cluster) {

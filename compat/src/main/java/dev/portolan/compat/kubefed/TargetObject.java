@@ -3,6 +3,7 @@ package dev.portolan.compat.kubefed;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
@@ -30,7 +31,7 @@ final class TargetObject {
         }
         Namespace namespace = type.namespaced() ? source.namespace() : Namespace.NONE;
         ObjectNode object =
-                NativeManifests.create(type.apiVersion(), type.kind(), namespace, source.name());
+                ObjectSkeleton.of(type.apiVersion(), type.kind(), namespace, source.name());
         for (String path : List.of("/kind", "/metadata/name", "/metadata/namespace")) {
             String given = template.at(path).asText("");
             String own = object.at(path).asText();

@@ -2,8 +2,8 @@ package dev.portolan.compat.migrate;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
 
 import java.util.List;
 import java.util.Set;
@@ -94,12 +94,8 @@ public final class ExportedObjects {
      * peer's object.
      */
     public static ObjectNode counterpart(Document source, String apiVersion, String kind) {
-        ObjectNode root =
-                Json.mapper().createObjectNode().put("apiVersion", apiVersion).put("kind", kind);
-        ObjectNode metadata = root.putObject("metadata").put("name", source.name());
-        if (!source.namespace().isNone()) {
-            metadata.put("namespace", source.namespace().name());
-        }
+        ObjectNode root = ObjectSkeleton.of(apiVersion, kind, source.namespace(), source.name());
+        ObjectNode metadata = root.withObjectProperty("metadata");
         for (String field : List.of("labels", "annotations")) {
             source.at("metadata", field)
                     .forEachEntry((key, value) -> {

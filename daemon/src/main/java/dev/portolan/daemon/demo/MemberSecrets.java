@@ -1,7 +1,7 @@
 package dev.portolan.daemon.demo;
 
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.simulator.SimulatedCluster;
 
@@ -17,10 +17,7 @@ final class MemberSecrets {
      * ca.crt}.
      */
     static Document of(SimulatedCluster member) {
-        var root = Json.mapper().createObjectNode().put("apiVersion", "v1").put("kind", "Secret");
-        root.putObject("metadata")
-                .put("name", "member-" + member.name())
-                .put("namespace", Namespace.SYSTEM.name());
+        var root = ObjectSkeleton.of("v1", "Secret", Namespace.SYSTEM, "member-" + member.name());
         root.put("type", "Opaque");
         root.putObject("data")
                 .put("token", base64(member.adminToken()))

@@ -1,6 +1,9 @@
 package dev.portolan.model.volume;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
@@ -91,13 +94,11 @@ public record RetainedCopy(String name, Spec spec, Status status) {
      * member.
      */
     public Document specDocument() {
-        return Document.empty()
-                .edit(root -> {
-                    root.put("apiVersion", ResourceType.PORTOLAN_GROUP + "/v1alpha1")
-                            .put("kind", KIND);
-                    root.withObject("/metadata").put("name", name);
-                    root.set("spec", Json.tree(spec));
-                });
+        ObjectNode root =
+                ObjectSkeleton.of(
+                        ResourceType.PORTOLAN_GROUP + "/v1alpha1", KIND, Namespace.NONE, name);
+        root.set("spec", Json.tree(spec));
+        return Document.wrap(root);
     }
 
     /** Returns an object with only the status, as the agent creates it. */

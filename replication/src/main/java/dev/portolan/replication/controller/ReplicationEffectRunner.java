@@ -6,6 +6,7 @@ import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ReadConsistency;
@@ -130,13 +131,7 @@ final class ReplicationEffectRunner {
     private void applySpec(ReplicationEffect.ApplySpec apply, Term term) {
         ResourceKey key = ApplicationViewReader.volumeGroupKey(apply.group());
         ObjectNode object =
-                Json.mapper()
-                        .createObjectNode()
-                        .put("apiVersion", ResourceType.PORTOLAN_GROUP + "/v1alpha1")
-                        .put("kind", VolumeGroup.KIND);
-        object.withObject("/metadata")
-                .put("namespace", key.namespace().name())
-                .put("name", key.name());
+                ObjectSkeleton.of(ResourceType.PORTOLAN_GROUP + "/v1alpha1", VolumeGroup.KIND, key);
         object.set("spec", Json.tree(apply.spec()));
         try {
             members.apply(apply.member(), Document.wrap(object), term);

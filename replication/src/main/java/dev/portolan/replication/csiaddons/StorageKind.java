@@ -1,9 +1,7 @@
 package dev.portolan.replication.csiaddons;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 
@@ -40,12 +38,7 @@ public enum StorageKind {
 
     /** Returns an object of this kind that has only a name. */
     Document named(Namespace namespace, String name) {
-        ObjectNode root = Json.mapper().createObjectNode();
-        root.put("apiVersion", group.isEmpty() ? version : group + "/" + version);
-        root.put("kind", name()).putObject("metadata").put("name", name);
-        if (!namespace.isNone()) {
-            root.withObject("/metadata").put("namespace", namespace.name());
-        }
-        return Document.wrap(root);
+        String apiVersion = group.isEmpty() ? version : group + "/" + version;
+        return Document.wrap(ObjectSkeleton.of(apiVersion, name(), namespace, name));
     }
 }

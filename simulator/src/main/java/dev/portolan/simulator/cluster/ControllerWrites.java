@@ -3,8 +3,8 @@ package dev.portolan.simulator.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -32,12 +32,8 @@ final class ControllerWrites {
     /** Returns a new object with only its type and metadata set. */
     static ObjectNode newObject(
             String apiVersion, String kind, Namespace namespace, String name, Instant now) {
-        ObjectNode object = Json.mapper().createObjectNode();
-        object.put("apiVersion", apiVersion).put("kind", kind);
-        ObjectNode metadata = object.putObject("metadata").put("name", name);
-        if (!namespace.isNone()) {
-            metadata.put("namespace", namespace.name());
-        }
+        ObjectNode object = ObjectSkeleton.of(apiVersion, kind, namespace, name);
+        ObjectNode metadata = object.withObjectProperty("metadata");
         String seed = kind + "/" + namespace + "/" + name + "/" + now;
         metadata.put(
                 "uid", UUID.nameUUIDFromBytes(seed.getBytes(StandardCharsets.UTF_8)).toString());

@@ -6,8 +6,8 @@ import dev.portolan.compat.migrate.Migration;
 import dev.portolan.compat.migrate.SourceField;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.Taint;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 
 import java.util.HashSet;
@@ -75,10 +75,7 @@ final class Clusters {
 
     private static Document credentials(SourceField cluster, Document source) {
         ObjectNode secret =
-                Json.mapper().createObjectNode().put("apiVersion", "v1").put("kind", "Secret");
-        secret.putObject("metadata")
-                .put("name", secretName(cluster))
-                .put("namespace", Namespace.SYSTEM.name());
+                ObjectSkeleton.of("v1", "Secret", Namespace.SYSTEM, secretName(cluster));
         for (String field : List.of("data", "stringData")) {
             source.optionalText(field, "token")
                     .ifPresent(token -> secret.withObjectProperty(field).put("token", token));

@@ -3,6 +3,7 @@ package dev.portolan.control.store;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.control.EventSink;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Namespace;
@@ -239,41 +240,34 @@ public final class StoreEventSink implements EventSink, AutoCloseable {
     private static Document newEvent(ResourceKey key, List<Occurrence> occurrences) {
         Occurrence first = occurrences.getFirst();
         Document content = first.involvedObject().content();
-        return Document.empty()
-                .edit(root -> {
-                    root.put("apiVersion", "v1").put("kind", "Event");
-                    root.putObject("metadata")
-                            .put("name", key.name())
-                            .put("namespace", key.namespace().name())
-                            .put(
-                                    "uid",
-                                    UUID.nameUUIDFromBytes(
-                                                    (key + "@" + first.time())
-                                                            .getBytes(StandardCharsets.UTF_8))
-                                            .toString())
-                            .put("creationTimestamp", timestamp(first.time()));
-                    ObjectNode about =
-                            root.putObject("involvedObject")
-                                    .put("apiVersion", content.apiVersion())
-                                    .put("kind", content.kind())
-                                    .put("name", first.involvedObject().key().name())
-                                    .put("uid", content.uid())
-                                    .put(
-                                            "resourceVersion",
-                                            first.involvedObject().revision().toString());
-                    if (!first.involvedObject().key().namespace().isNone()) {
-                        about.put("namespace", first.involvedObject().key().namespace().name());
-                    }
-                    root.put("type", first.subject().severity().name())
-                            .put("reason", first.subject().reason())
-                            .put("message", first.subject().message())
-                            .put("count", occurrences.size())
-                            .put("firstTimestamp", timestamp(first.time()))
-                            .put("lastTimestamp", timestamp(occurrences.getLast().time()))
-                            .put("reportingComponent", COMPONENT)
-                            .put("reportingInstance", COMPONENT);
-                    root.putObject("source").put("component", COMPONENT);
-                });
+        ObjectNode root = ObjectSkeleton.of("v1", "Event", key);
+        root.withObjectProperty("metadata")
+                .put(
+                        "uid",
+                        UUID.nameUUIDFromBytes(
+                                        (key + "@" + first.time()).getBytes(StandardCharsets.UTF_8))
+                                .toString())
+                .put("creationTimestamp", timestamp(first.time()));
+        ObjectNode about =
+                root.putObject("involvedObject")
+                        .put("apiVersion", content.apiVersion())
+                        .put("kind", content.kind())
+                        .put("name", first.involvedObject().key().name())
+                        .put("uid", content.uid())
+                        .put("resourceVersion", first.involvedObject().revision().toString());
+        if (!first.involvedObject().key().namespace().isNone()) {
+            about.put("namespace", first.involvedObject().key().namespace().name());
+        }
+        root.put("type", first.subject().severity().name())
+                .put("reason", first.subject().reason())
+                .put("message", first.subject().message())
+                .put("count", occurrences.size())
+                .put("firstTimestamp", timestamp(first.time()))
+                .put("lastTimestamp", timestamp(occurrences.getLast().time()))
+                .put("reportingComponent", COMPONENT)
+                .put("reportingInstance", COMPONENT);
+        root.putObject("source").put("component", COMPONENT);
+        return Document.wrap(root);
     }
 
     private static String timestamp(Instant time) {

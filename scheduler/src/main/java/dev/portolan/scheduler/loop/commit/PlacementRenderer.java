@@ -2,6 +2,7 @@ package dev.portolan.scheduler.loop.commit;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementVerdict;
@@ -313,12 +314,8 @@ public final class PlacementRenderer {
 
     private static ObjectNode newObject(Workload workload, StoredObject template, Instant now) {
         ResourceKey key = Placement.key(workload.ref());
-        ObjectNode root = Json.mapper().createObjectNode();
-        root.put("apiVersion", "portolan.dev/v1alpha1").put("kind", Placement.KIND);
-        ObjectNode metadata = root.putObject("metadata").put("name", key.name());
-        if (!key.namespace().isNone()) {
-            metadata.put("namespace", key.namespace().name());
-        }
+        ObjectNode root = ObjectSkeleton.of("portolan.dev/v1alpha1", Placement.KIND, key);
+        ObjectNode metadata = root.withObjectProperty("metadata");
         String ownerUid = template.content().uid();
         metadata.put(
                 "uid",

@@ -1,7 +1,10 @@
 package dev.portolan.control.store.encryption;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.NodeName;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -205,18 +208,13 @@ public final class KeyRotationLoop implements AutoCloseable {
     }
 
     private Document newConfigMap() {
-        return Document.empty()
-                .edit(root ->
-                        root.put("apiVersion", "v1")
-                                .put("kind", "ConfigMap")
-                                .putObject("metadata")
-                                .put("name", EncryptionStatus.KEY.name())
-                                .put("namespace", Namespace.SYSTEM.name())
-                                .put("uid", UUID.randomUUID().toString())
-                                .put(
-                                        "creationTimestamp",
-                                        clock.instant()
-                                                .truncatedTo(ChronoUnit.SECONDS)
-                                                .toString()));
+        ObjectNode root =
+                ObjectSkeleton.of("v1", "ConfigMap", Namespace.SYSTEM, EncryptionStatus.KEY.name());
+        root.withObjectProperty("metadata")
+                .put("uid", UUID.randomUUID().toString())
+                .put(
+                        "creationTimestamp",
+                        clock.instant().truncatedTo(ChronoUnit.SECONDS).toString());
+        return Document.wrap(root);
     }
 }
