@@ -1,15 +1,13 @@
 package dev.portolan.api.access;
 
-import com.fasterxml.jackson.databind.JsonNode;
-
 import dev.portolan.api.security.UserIdentity;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * A validated create or update, as input to {@link WriteAuthorizer}.
@@ -31,9 +29,7 @@ public record ObjectWrite(
     }
 
     private static Set<String> finalizers(Document object) {
-        return object.items("metadata", "finalizers").stream()
-                .map(JsonNode::asText)
-                .collect(Collectors.toSet());
+        return Set.copyOf(ObjectFields.finalizers(object));
     }
 
     /** Returns true if the write sets, changes or removes a field. */

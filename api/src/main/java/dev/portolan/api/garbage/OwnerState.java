@@ -1,7 +1,6 @@
 package dev.portolan.api.garbage;
 
-import com.fasterxml.jackson.databind.JsonNode;
-
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 
 import java.util.List;
@@ -22,11 +21,10 @@ public enum OwnerState {
 
     /** Returns the state of an existing object. */
     public static OwnerState of(Document object) {
-        if (!object.has("metadata", "deletionTimestamp")) {
+        if (!ObjectFields.isTerminating(object)) {
             return PRESENT;
         }
-        List<String> finalizers =
-                object.at("metadata", "finalizers").valueStream().map(JsonNode::asText).toList();
+        List<String> finalizers = ObjectFields.finalizers(object);
         if (finalizers.contains(ORPHAN_FINALIZER)) {
             return ORPHANING;
         }

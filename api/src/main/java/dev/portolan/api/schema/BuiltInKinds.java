@@ -9,6 +9,7 @@ import dev.portolan.api.schema.ServedKind.ScalePaths;
 import dev.portolan.api.schema.column.BuiltInColumns;
 import dev.portolan.api.schema.column.PrinterColumn;
 import dev.portolan.api.schema.column.TableCells;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.ResourceType;
 
 import java.util.HashMap;
@@ -61,7 +62,7 @@ final class BuiltInKinds {
         String apiVersion = entry.required("apiVersion").asText();
         String version = apiVersion.substring(apiVersion.indexOf('/') + 1);
         String definition = entry.path("definition").asText(version + "." + kind);
-        List<String> subresources = strings(entry.path("subresources"));
+        List<String> subresources = ObjectFields.strings(entry.path("subresources"));
         return new ServedKind(
                 new ResourceType(
                         ResourceType.groupOf(apiVersion), entry.required("plural").asText()),
@@ -69,8 +70,8 @@ final class BuiltInKinds {
                 kind,
                 new Names(
                         kind.toLowerCase(Locale.ROOT),
-                        strings(entry.path("shortNames")),
-                        strings(entry.path("categories")),
+                        ObjectFields.strings(entry.path("shortNames")),
+                        ObjectFields.strings(entry.path("categories")),
                         kind + "List"),
                 !entry.path("scope").asText().equals("Cluster"),
                 kind.equals("Service") ? serviceOrigin : Origin.BUILT_IN,
@@ -87,9 +88,5 @@ final class BuiltInKinds {
         return item.isTextual()
                 ? Objects.requireNonNull(shared.get(item.asText()), () -> "unknown column " + item)
                 : BuiltInColumns.read(item);
-    }
-
-    private static List<String> strings(JsonNode list) {
-        return list.valueStream().map(JsonNode::asText).toList();
     }
 }

@@ -11,6 +11,7 @@ import dev.portolan.api.schema.column.AppliedColumns;
 import dev.portolan.api.schema.column.JsonPath;
 import dev.portolan.api.schema.column.PrinterColumn;
 import dev.portolan.api.schema.column.TableCells;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
@@ -143,15 +144,9 @@ public final class CrdParser {
         private Names names(String kind) {
             return new Names(
                     names.path("singular").asText(kind.toLowerCase(Locale.ROOT)),
-                    strings(names.path("shortNames")),
-                    strings(names.path("categories")),
+                    ObjectFields.strings(names.path("shortNames")),
+                    ObjectFields.strings(names.path("categories")),
                     names.path("listKind").asText(kind + "List"));
-        }
-
-        private static List<String> strings(JsonNode list) {
-            List<String> strings = new ArrayList<>();
-            list.forEach(text -> strings.add(text.asText()));
-            return strings;
         }
 
         private static Optional<ScalePaths> scale(JsonNode scale) {

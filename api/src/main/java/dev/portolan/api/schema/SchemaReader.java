@@ -7,9 +7,9 @@ import dev.portolan.api.schema.Schema.ArraySchema;
 import dev.portolan.api.schema.Schema.ObjectSchema;
 import dev.portolan.api.schema.Schema.Scalar;
 import dev.portolan.api.schema.SchemaField.MergeRule;
+import dev.portolan.model.object.ObjectFields;
 
 import java.math.BigDecimal;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -97,8 +97,7 @@ final class SchemaReader {
         if (!readsConstraints) {
             return Scalar.of(type);
         }
-        List<String> enumValues = new ArrayList<>();
-        node.path("enum").forEach(value -> enumValues.add(value.asText()));
+        List<String> enumValues = ObjectFields.strings(node.path("enum"));
         return new Scalar(
                 type,
                 node.path("format").asText(),
@@ -123,8 +122,7 @@ final class SchemaReader {
     }
 
     private Schema readArray(JsonNode node) {
-        List<String> keys = new ArrayList<>();
-        node.path("x-kubernetes-list-map-keys").forEach(key -> keys.add(key.asText()));
+        List<String> keys = ObjectFields.strings(node.path("x-kubernetes-list-map-keys"));
         ArraySchema.ListType listType =
                 switch (node.path("x-kubernetes-list-type").asText("atomic")) {
                     case "map" -> ArraySchema.ListType.MAP;

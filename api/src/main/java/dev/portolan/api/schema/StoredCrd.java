@@ -1,8 +1,8 @@
 package dev.portolan.api.schema;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -56,12 +56,7 @@ public record StoredCrd(
 
     /** Returns true if a definition's status has the condition with the status {@code True}. */
     public static boolean hasCondition(Document definition, String type) {
-        for (JsonNode condition : definition.at("status", "conditions")) {
-            if (condition.path("type").asText().equals(type)) {
-                return condition.path("status").asText().equals("True");
-            }
-        }
-        return false;
+        return ObjectFields.conditionStatus(definition, type).equals("True");
     }
 
     public ResourceKey key() {
@@ -69,7 +64,7 @@ public record StoredCrd(
     }
 
     public boolean isTerminating() {
-        return outline.has("metadata", "deletionTimestamp");
+        return ObjectFields.isTerminating(outline);
     }
 
     private static Document outlineOf(Document definition) {

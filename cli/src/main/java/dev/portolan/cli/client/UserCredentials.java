@@ -2,9 +2,8 @@ package dev.portolan.cli.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-
 import dev.portolan.api.security.IssuedCertificate;
+import dev.portolan.model.object.ObjectFields;
 
 import io.fabric8.kubernetes.client.http.BasicBuilder;
 import io.fabric8.kubernetes.client.http.HttpRequest;
@@ -103,7 +102,7 @@ final class UserCredentials implements Interceptor {
                         headers.set(header, user.text(field));
                     }
                 });
-        texts(user.fields().path("as-groups"))
+        ObjectFields.strings(user.fields().path("as-groups"))
                 .forEach(group -> headers.add("impersonate-group", group));
         extras().forEach((key, values) ->
                 headers.add("impersonate-extra-" + URLEncoder.encode(key, UTF_8), values));
@@ -149,11 +148,10 @@ final class UserCredentials implements Interceptor {
         return user.fields()
                 .path("as-user-extra")
                 .propertyStream()
-                .collect(Collectors.toMap(Map.Entry::getKey, entry -> texts(entry.getValue())));
-    }
-
-    private static List<String> texts(JsonNode list) {
-        return list.valueStream().map(JsonNode::asText).toList();
+                .collect(
+                        Collectors.toMap(
+                                Map.Entry::getKey,
+                                entry -> ObjectFields.strings(entry.getValue())));
     }
 
     static String base64(String text) {

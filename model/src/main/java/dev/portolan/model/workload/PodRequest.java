@@ -2,13 +2,13 @@ package dev.portolan.model.workload;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.quantity.Millicores;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.SizeLimit;
 
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +53,9 @@ public final class PodRequest {
         }
         ResourceVector total =
                 withPodLevel(running.plus(sidecars).max(initPeak), spec.path("resources"))
-                        .plus(parseAmounts("overhead", stringMap(spec.path("overhead"))));
+                        .plus(
+                                parseAmounts(
+                                        "overhead", ObjectFields.stringMap(spec.path("overhead"))));
         return total.plus(ResourceVector.ofPod(Millicores.ZERO, Bytes.ZERO));
     }
 
@@ -65,10 +67,10 @@ public final class PodRequest {
         if (resources.isEmpty()) {
             return containers;
         }
-        Map<String, String> requests = stringMap(resources.path("limits"));
+        Map<String, String> requests = ObjectFields.stringMap(resources.path("limits"));
         requests.keySet()
                 .removeIf(name -> containers.amount(name) > 0 && !name.startsWith("hugepages-"));
-        requests.putAll(stringMap(resources.path("requests")));
+        requests.putAll(ObjectFields.stringMap(resources.path("requests")));
         return containers.max(parseAmounts("resources", requests));
     }
 
@@ -92,8 +94,9 @@ public final class PodRequest {
     }
 
     private static ResourceVector requestOf(JsonNode container) {
-        Map<String, String> requests = stringMap(container.path("resources").path("limits"));
-        requests.putAll(stringMap(container.path("resources").path("requests")));
+        Map<String, String> requests =
+                ObjectFields.stringMap(container.path("resources").path("limits"));
+        requests.putAll(ObjectFields.stringMap(container.path("resources").path("requests")));
         return parseAmounts(
                 "container " + container.path("name").asText() + ": resources", requests);
     }
@@ -114,11 +117,5 @@ public final class PodRequest {
         } catch (IllegalArgumentException e) {
             throw new DocumentException(field, String.valueOf(e.getMessage()));
         }
-    }
-
-    private static Map<String, String> stringMap(JsonNode node) {
-        Map<String, String> entries = new HashMap<>();
-        node.properties().forEach(entry -> entries.put(entry.getKey(), entry.getValue().asText()));
-        return entries;
     }
 }

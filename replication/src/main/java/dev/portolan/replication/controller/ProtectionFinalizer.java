@@ -1,6 +1,5 @@
 package dev.portolan.replication.controller;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.cluster.ClusterName;
@@ -9,8 +8,8 @@ import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Condition;
-import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
@@ -67,7 +66,7 @@ final class ProtectionFinalizer {
      * Takes the next step of the object's life cycle, and returns true if it may be reconciled now.
      */
     boolean prepare(StoredObject stored, ApplicationView view, Term term, Instant now) {
-        boolean hasFinalizer = finalizers(stored.content()).contains(FINALIZER);
+        boolean hasFinalizer = ObjectFields.finalizers(stored.content()).contains(FINALIZER);
         ProtectedApplication.Status status = view.application().status();
         Optional<ProtectedApplication.Status> hold =
                 StaleVolumeCheck.hold(view, !hasFinalizer, now);
@@ -90,7 +89,7 @@ final class ProtectionFinalizer {
 
     /** Returns true if {@link #prepare} would change nothing, and return true. */
     static boolean isPrepared(StoredObject stored, ApplicationView view, Instant now) {
-        return finalizers(stored.content()).contains(FINALIZER)
+        return ObjectFields.finalizers(stored.content()).contains(FINALIZER)
                 && !isDeleted(stored)
                 && StaleVolumeCheck.hold(view, false, now).isEmpty();
     }
@@ -155,7 +154,7 @@ final class ProtectionFinalizer {
             deleteObjects(group, term);
         }
         List<String> others =
-                finalizers(stored.content()).stream()
+                ObjectFields.finalizers(stored.content()).stream()
                         .filter(name -> !name.equals(FINALIZER))
                         .toList();
         if (!others.isEmpty()) {
@@ -249,9 +248,5 @@ final class ProtectionFinalizer {
 
     private static boolean isDeleted(StoredObject stored) {
         return stored.content().has("metadata", "deletionTimestamp");
-    }
-
-    private static List<String> finalizers(Document object) {
-        return object.items("metadata", "finalizers").stream().map(JsonNode::asText).toList();
     }
 }

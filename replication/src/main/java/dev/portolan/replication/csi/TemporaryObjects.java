@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -109,7 +110,8 @@ final class TemporaryObjects {
     /** Reads an object, and fails if it was deleted or replaced. */
     Document read(Reference reference) {
         return api.get(reference.key())
-                .filter(found -> found.uid().equals(reference.uid()) && !isTerminating(found))
+                .filter(found ->
+                        found.uid().equals(reference.uid()) && !ObjectFields.isTerminating(found))
                 .orElseThrow(() ->
                         new ReplicationException(reference.key() + " was deleted or replaced"));
     }
@@ -157,7 +159,7 @@ final class TemporaryObjects {
             if (object.name().startsWith(purpose.namePrefix)) {
                 ResourceKey key = key(type, object.name());
                 found.add(key.toString());
-                if (!isTerminating(object)) {
+                if (!ObjectFields.isTerminating(object)) {
                     api.delete(key, object.uid());
                 }
             }
@@ -170,9 +172,5 @@ final class TemporaryObjects {
 
     private Namespace namespace() {
         return group.namespace();
-    }
-
-    private static boolean isTerminating(Document object) {
-        return object.has("metadata", "deletionTimestamp");
     }
 }

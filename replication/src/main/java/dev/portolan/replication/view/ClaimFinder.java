@@ -3,15 +3,14 @@ package dev.portolan.replication.view;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.policy.LabelSelector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.SizeLimit;
 import dev.portolan.model.volume.VolumeGroup.ClaimSource;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
 
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -109,18 +108,12 @@ final class ClaimFinder {
     }
 
     private static Map<String, String> labels(JsonNode object) {
-        Map<String, String> labels = new HashMap<>();
-        object.path("metadata")
-                .path("labels")
-                .properties()
-                .forEach(label -> labels.put(label.getKey(), label.getValue().asText()));
-        return labels;
+        return ObjectFields.stringMap(object.path("metadata").path("labels"));
     }
 
     private static ClaimStorage toClaimStorage(
             String name, JsonNode spec, Map<String, String> labels, ClaimSource source) {
-        List<String> accessModes = new ArrayList<>();
-        spec.path("accessModes").forEach(mode -> accessModes.add(mode.asText()));
+        List<String> accessModes = ObjectFields.strings(spec.path("accessModes"));
         return new ClaimStorage(
                 name,
                 spec.path("storageClassName").asText(),

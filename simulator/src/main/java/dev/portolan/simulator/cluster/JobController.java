@@ -2,6 +2,7 @@ package dev.portolan.simulator.cluster;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 
@@ -25,7 +26,7 @@ final class JobController implements SimulatedController {
     }
 
     private static boolean isFinished(StoredObject job) {
-        return PodFields.conditionStatus(job.content(), "Complete").equals("True");
+        return ObjectFields.conditionStatus(job.content(), "Complete").equals("True");
     }
 
     private static void reconcile(

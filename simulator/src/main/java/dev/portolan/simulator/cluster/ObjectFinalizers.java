@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 
@@ -16,18 +17,14 @@ final class ObjectFinalizers {
     private ObjectFinalizers() {}
 
     static boolean has(StoredObject object, String finalizer) {
-        return object.content().items("metadata", "finalizers").stream()
-                .anyMatch(existing -> existing.asText().equals(finalizer));
+        return ObjectFields.finalizers(object.content()).contains(finalizer);
     }
 
     static void add(ObjectNode root, String finalizer) {
         ArrayNode finalizers = root.withObject("/metadata").withArray("finalizers");
-        for (JsonNode existing : finalizers) {
-            if (existing.asText().equals(finalizer)) {
-                return;
-            }
+        if (!ObjectFields.strings(finalizers).contains(finalizer)) {
+            finalizers.add(finalizer);
         }
-        finalizers.add(finalizer);
     }
 
     /**

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.StoredObject;
@@ -37,7 +38,8 @@ final class PodFields {
     }
 
     static boolean isReady(StoredObject pod) {
-        return isRunning(pod) && conditionStatus(pod.content(), "Ready").equals("True");
+        return isRunning(pod)
+                && ObjectFields.conditionStatus(pod.content(), "Ready").equals("True");
     }
 
     static boolean isReadyAndActive(StoredObject pod) {
@@ -50,16 +52,6 @@ final class PodFields {
 
     static String podIp(StoredObject pod) {
         return pod.content().text("status", "podIP");
-    }
-
-    /** Returns the status of a condition, or an empty string if the object lacks it. */
-    static String conditionStatus(Document object, String type) {
-        for (JsonNode condition : object.items("status", "conditions")) {
-            if (condition.path("type").asText().equals(type)) {
-                return condition.path("status").asText();
-            }
-        }
-        return "";
     }
 
     /**
@@ -124,23 +116,14 @@ final class PodFields {
     }
 
     private static ResourceVector containerRequests(JsonNode container) {
-        Map<String, String> requests = new HashMap<>();
         JsonNode resources = container.path("resources");
-        resources
-                .path("limits")
-                .properties()
-                .forEach(limit -> requests.put(limit.getKey(), limit.getValue().asText()));
-        resources
-                .path("requests")
-                .properties()
-                .forEach(request -> requests.put(request.getKey(), request.getValue().asText()));
+        Map<String, String> requests = ObjectFields.stringMap(resources.path("limits"));
+        requests.putAll(ObjectFields.stringMap(resources.path("requests")));
         return ResourceVector.parse(requests);
     }
 
     private static ResourceVector parseResources(JsonNode list) {
-        Map<String, String> amounts = new HashMap<>();
-        list.properties().forEach(entry -> amounts.put(entry.getKey(), entry.getValue().asText()));
-        return ResourceVector.parse(amounts);
+        return ResourceVector.parse(ObjectFields.stringMap(list));
     }
 
     private static void putOrRemove(ObjectNode condition, String field, String value) {

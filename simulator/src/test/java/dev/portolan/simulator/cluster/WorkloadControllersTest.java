@@ -2,6 +2,7 @@ package dev.portolan.simulator.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.simulator.cluster.SimulatedMemberSpec.NodeGroup;
@@ -45,7 +46,7 @@ class WorkloadControllersTest {
         StoredObject web = member.get(ResourceType.DEPLOYMENTS, "web");
         assertThat(web.content().at("status", "readyReplicas").asInt()).isEqualTo(3);
         assertThat(web.content().at("status", "observedGeneration").asInt()).isEqualTo(1);
-        assertThat(PodFields.conditionStatus(web.content(), "Available")).isEqualTo("True");
+        assertThat(ObjectFields.conditionStatus(web.content(), "Available")).isEqualTo("True");
     }
 
     @Test
@@ -165,7 +166,7 @@ class WorkloadControllersTest {
         member.advance(CONVERGENCE_TIME);
         StoredObject job = member.get(ResourceType.JOBS, "load");
         assertThat(job.content().at("status", "succeeded").asInt()).isEqualTo(3);
-        assertThat(PodFields.conditionStatus(job.content(), "Complete")).isEqualTo("True");
+        assertThat(ObjectFields.conditionStatus(job.content(), "Complete")).isEqualTo("True");
         assertThat(member.list(ResourceType.PODS)).hasSize(3).allMatch(PodFields::isTerminal);
     }
 

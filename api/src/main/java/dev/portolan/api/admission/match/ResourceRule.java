@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.api.schema.KindLookup;
 import dev.portolan.api.schema.ServedKind;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.ResourceType;
 
 import java.util.List;
@@ -22,17 +23,13 @@ record ResourceRule(
         return rules.valueStream()
                 .map(rule ->
                         new ResourceRule(
-                                texts(rule.path("operations")),
-                                texts(rule.path("apiGroups")),
-                                texts(rule.path("apiVersions")),
-                                texts(rule.path("resources")),
-                                texts(rule.path("resourceNames")),
+                                ObjectFields.strings(rule.path("operations")),
+                                ObjectFields.strings(rule.path("apiGroups")),
+                                ObjectFields.strings(rule.path("apiVersions")),
+                                ObjectFields.strings(rule.path("resources")),
+                                ObjectFields.strings(rule.path("resourceNames")),
                                 rule.path("scope").asText("*")))
                 .toList();
-    }
-
-    private static List<String> texts(JsonNode list) {
-        return list.valueStream().map(JsonNode::asText).toList();
     }
 
     /** Returns true if the rule selects the request when it is made for {@code kind}. */

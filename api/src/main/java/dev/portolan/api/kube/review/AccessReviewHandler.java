@@ -16,10 +16,10 @@ import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.access.RbacRule;
 import dev.portolan.model.access.RuleResolver;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -81,8 +81,7 @@ public final class AccessReviewHandler {
                                     "spec.resourceAttributes.namespace",
                                     "must match metadata.namespace")));
         }
-        List<String> groups = new ArrayList<>();
-        review.path("spec").path("groups").forEach(group -> groups.add(group.asText()));
+        List<String> groups = ObjectFields.strings(review.path("spec").path("groups"));
         String user = review.path("spec").path("user").asText();
         return reviewAccess(
                 review, new UserIdentity(user.isBlank() ? "system:anonymous" : user, groups));

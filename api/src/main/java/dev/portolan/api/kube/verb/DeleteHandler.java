@@ -11,6 +11,7 @@ import dev.portolan.api.protocol.ResponseJson;
 import dev.portolan.api.protocol.ResponseWarnings;
 import dev.portolan.api.query.ListPage;
 import dev.portolan.api.schema.StoredCrd;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -159,7 +160,7 @@ final class DeleteHandler {
         }
         if (finalizers.isEmpty() && !isNamespace) {
             Optional<StoredObject> removed = store.tryRemove(current);
-            if (removed.isPresent() && MetadataRules.isTerminating(current.content())) {
+            if (removed.isPresent() && ObjectFields.isTerminating(current.content())) {
                 namespaceDeleter.finishDeletion(current.key().namespace());
             }
             return removed.map(Deletion.Removed::new);
@@ -176,9 +177,9 @@ final class DeleteHandler {
     }
 
     private List<String> finalizersOf(StoredObject object, DeleteOptions options) {
-        List<String> finalizers = new ArrayList<>(MetadataRules.finalizers(object.content()));
+        List<String> finalizers = new ArrayList<>(ObjectFields.finalizers(object.content()));
         if (object.key().type().equals(ResourceType.CUSTOM_RESOURCE_DEFINITIONS)
-                && !MetadataRules.isTerminating(object.content())
+                && !ObjectFields.isTerminating(object.content())
                 && !finalizers.contains(StoredCrd.CLEANUP_FINALIZER)) {
             finalizers.add(StoredCrd.CLEANUP_FINALIZER);
         }

@@ -8,6 +8,7 @@ import dev.portolan.api.defaults.KindDefaults;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.schema.ServedKind;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 
@@ -194,24 +195,16 @@ final class MetadataRules {
         });
     }
 
-    static boolean isTerminating(Document object) {
-        return object.has("metadata", "deletionTimestamp");
-    }
-
-    static List<String> finalizers(Document object) {
-        return object.items("metadata", "finalizers").stream().map(JsonNode::asText).toList();
-    }
-
     /** Formats a time in RFC 3339 with whole seconds, as Kubernetes does. */
     static String formatTime(Instant now) {
         return now.truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
     private static void requireNoNewFinalizers(ResourceKey key, Document old, ObjectNode metadata) {
-        if (!isTerminating(old)) {
+        if (!ObjectFields.isTerminating(old)) {
             return;
         }
-        Set<String> existing = new HashSet<>(finalizers(old));
+        Set<String> existing = new HashSet<>(ObjectFields.finalizers(old));
         for (JsonNode finalizer : metadata.path("finalizers")) {
             if (!existing.contains(finalizer.asText())) {
                 throw ApiErrors.forbidden(

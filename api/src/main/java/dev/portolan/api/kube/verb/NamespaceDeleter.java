@@ -1,6 +1,7 @@
 package dev.portolan.api.kube.verb;
 
 import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
@@ -75,11 +76,11 @@ final class NamespaceDeleter {
         }
         ResourceKey key = ResourceKey.of(ResourceType.NAMESPACES, namespace.name());
         access.readForAttempt(key, 0)
-                .filter(object -> MetadataRules.isTerminating(object.content()))
+                .filter(object -> ObjectFields.isTerminating(object.content()))
                 .filter(_ ->
                         objectsIn(namespace).stream()
                                 .allMatch(object ->
-                                        MetadataRules.finalizers(object.content()).isEmpty()))
+                                        ObjectFields.finalizers(object.content()).isEmpty()))
                 .ifPresent(this::deleteWithContents);
     }
 
@@ -87,7 +88,7 @@ final class NamespaceDeleter {
         ResourceKey key = marked.key();
         StoredObject latest = access.readForAttempt(key, 0).orElse(null);
         for (int attempt = 0; latest != null && attempt < OptimisticStore.MAX_ATTEMPTS; attempt++) {
-            if (!MetadataRules.finalizers(latest.content()).isEmpty()
+            if (!ObjectFields.finalizers(latest.content()).isEmpty()
                     || !objectsIn(Namespace.of(key.name())).isEmpty()) {
                 return new DeleteHandler.Deletion.Terminating(latest);
             }
@@ -114,11 +115,11 @@ final class NamespaceDeleter {
     }
 
     private boolean tryRemoveOrMark(StoredObject object) {
-        List<String> finalizers = MetadataRules.finalizers(object.content());
+        List<String> finalizers = ObjectFields.finalizers(object.content());
         if (finalizers.isEmpty()) {
             return access.tryRemove(object).isPresent();
         }
-        return MetadataRules.isTerminating(object.content())
+        return ObjectFields.isTerminating(object.content())
                 || access.tryReplace(
                                 object,
                                 MetadataRules.markForDeletion(

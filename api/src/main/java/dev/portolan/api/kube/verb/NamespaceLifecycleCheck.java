@@ -2,6 +2,7 @@ package dev.portolan.api.kube.verb;
 
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
@@ -30,7 +31,7 @@ final class NamespaceLifecycleCheck {
                 ResourceKey.of(ResourceType.NAMESPACES, resourceRequest.namespace().name());
         StoredObject namespace =
                 store.readForAttempt(key, 0).orElseThrow(() -> ApiErrors.notFound(key));
-        if (MetadataRules.isTerminating(namespace.content())) {
+        if (ObjectFields.isTerminating(namespace.content())) {
             throw ApiErrors.forbidden(
                     resourceRequest.key(),
                     "unable to create new content in namespace "

@@ -11,6 +11,7 @@ import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.schema.VersionConversion;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -157,12 +158,12 @@ final class UpdateHandler {
                                     current.key(), current.created(), current.revision(), next)));
         }
         if (current.key().type().equals(ResourceType.NAMESPACES)
-                && MetadataRules.isTerminating(next)) {
+                && ObjectFields.isTerminating(next)) {
             Optional<StoredObject> replaced = store.tryReplace(current, next);
             namespaceDeleter.finishDeletion(Namespace.of(current.key().name()));
             return replaced;
         }
-        if (MetadataRules.isTerminating(next) && MetadataRules.finalizers(next).isEmpty()) {
+        if (ObjectFields.isTerminating(next) && ObjectFields.finalizers(next).isEmpty()) {
             Optional<StoredObject> removed = store.tryRemove(current);
             removed.ifPresent(object -> namespaceDeleter.finishDeletion(object.key().namespace()));
             return removed;

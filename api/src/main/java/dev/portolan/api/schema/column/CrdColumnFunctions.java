@@ -3,6 +3,7 @@ package dev.portolan.api.schema.column;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 
 import java.time.Instant;
@@ -19,7 +20,7 @@ import java.util.stream.Collectors;
 public final class CrdColumnFunctions {
     private static final Map<String, PrinterColumn.CellFunction> BY_NAME =
             Map.ofEntries(
-                    text("memberReady", o -> orUnknown(TableCells.conditionStatus(o, "Ready"))),
+                    text("memberReady", o -> orUnknown(ObjectFields.conditionStatus(o, "Ready"))),
                     text("memberNodes", CrdColumnFunctions::nodeCount),
                     text("memberNearest", CrdColumnFunctions::nearestCluster),
                     text("memberZones", o -> TableCells.formatList(o.at("spec", "zones"))),

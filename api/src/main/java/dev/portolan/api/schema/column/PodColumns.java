@@ -5,6 +5,7 @@ import static dev.portolan.api.schema.column.TableCells.orNone;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 
 import java.time.Instant;
@@ -40,7 +41,7 @@ final class PodColumns {
             }
             status = reason.isEmpty() ? status : reason;
         }
-        if (pod.has("metadata", "deletionTimestamp")) {
+        if (ObjectFields.isTerminating(pod)) {
             return "Terminating";
         }
         return status.isEmpty() ? "Unknown" : status;
@@ -70,7 +71,8 @@ final class PodColumns {
         long passing =
                 gates.stream()
                         .filter(gate ->
-                                TableCells.conditionStatus(pod, gate.path("conditionType").asText())
+                                ObjectFields.conditionStatus(
+                                                pod, gate.path("conditionType").asText())
                                         .equals("True"))
                         .count();
         return gates.isEmpty() ? TableCells.NONE : passing + "/" + gates.size();
@@ -78,7 +80,7 @@ final class PodColumns {
 
     static String nodeStatus(Document node) {
         String status =
-                switch (TableCells.conditionStatus(node, "Ready")) {
+                switch (ObjectFields.conditionStatus(node, "Ready")) {
                     case "True" -> "Ready";
                     case "" -> "Unknown";
                     default -> "NotReady";

@@ -3,8 +3,6 @@ package dev.portolan.api.schema.column;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
-import dev.portolan.model.resource.Document;
-
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -143,15 +141,5 @@ public final class TableCells {
             case "DoesNotExist" -> "!" + key;
             default -> key + " ?";
         };
-    }
-
-    /** Returns the status of a condition, or an empty string if the object does not have it. */
-    static String conditionStatus(Document object, String type) {
-        for (JsonNode condition : object.at("status", "conditions")) {
-            if (condition.path("type").asText().equals(type)) {
-                return condition.path("status").asText();
-            }
-        }
-        return "";
     }
 }

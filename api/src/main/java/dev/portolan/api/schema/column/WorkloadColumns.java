@@ -3,6 +3,7 @@ package dev.portolan.api.schema.column;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 
 import java.time.DateTimeException;
@@ -34,16 +35,16 @@ final class WorkloadColumns {
     }
 
     static String jobStatus(Document job) {
-        if (TableCells.conditionStatus(job, "Complete").equals("True")) {
+        if (ObjectFields.conditionStatus(job, "Complete").equals("True")) {
             return "Complete";
         }
-        if (TableCells.conditionStatus(job, "Failed").equals("True")) {
+        if (ObjectFields.conditionStatus(job, "Failed").equals("True")) {
             return "Failed";
         }
-        if (job.has("metadata", "deletionTimestamp")) {
+        if (ObjectFields.isTerminating(job)) {
             return "Terminating";
         }
-        return TableCells.conditionStatus(job, "Suspended").equals("True")
+        return ObjectFields.conditionStatus(job, "Suspended").equals("True")
                 ? "Suspended"
                 : "Running";
     }

@@ -11,6 +11,7 @@ import dev.portolan.compat.kubefed.FederatedType;
 import dev.portolan.compat.kubefed.KubeFedTranslator;
 import dev.portolan.compat.kubefed.Translation;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -61,7 +62,7 @@ final class FederatedSync {
         boolean orphans =
                 owner.text("metadata", "annotations", KubeFedNames.ORPHAN_ANNOTATION)
                         .equals("true");
-        if (Ownership.isTerminating(owner)) {
+        if (ObjectFields.isTerminating(owner)) {
             // Admission has checked the user who deleted it, who need not be the author.
             return remove(orphans, () -> KubeFedReconciler.IDENTITY, Propagation.NOWHERE);
         }

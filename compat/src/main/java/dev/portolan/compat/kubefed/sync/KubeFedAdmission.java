@@ -15,6 +15,7 @@ import dev.portolan.compat.kubefed.KubeFedCluster;
 import dev.portolan.compat.kubefed.KubeFedTranslator;
 import dev.portolan.compat.kubefed.Translation;
 import dev.portolan.model.access.AccessRequest;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -90,7 +91,7 @@ public final class KubeFedAdmission implements TranslationAdmission {
         }
         Optional<Document> unchanged =
                 write.oldObject().filter(old -> !Authorship.passesOn(old, write.object()));
-        boolean isTerminating = Ownership.isTerminating(write.object());
+        boolean isTerminating = ObjectFields.isTerminating(write.object());
         if (unchanged.isEmpty() && !isTerminating) {
             check(write, warnings);
         }

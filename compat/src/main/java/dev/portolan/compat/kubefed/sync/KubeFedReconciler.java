@@ -17,6 +17,7 @@ import dev.portolan.compat.kubefed.Translation;
 import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.EventSink;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.patch.JsonEquality;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ReadConsistency;
@@ -118,7 +119,7 @@ public final class KubeFedReconciler {
     }
 
     private Outcome reconcileFederated(StoredObject object, FederatedSync sync) {
-        boolean isTerminating = Ownership.isTerminating(object.content());
+        boolean isTerminating = ObjectFields.isTerminating(object.content());
         if (isTerminating && Ownership.hasFinalizer(object.content(), "orphan")) {
             // The garbage collector first detaches the translated objects, which then stay.
             return Outcome.DONE;
@@ -143,7 +144,7 @@ public final class KubeFedReconciler {
     private Outcome reconcileCluster(
             StoredObject object, StoreContext context, NativeObjects natives) {
         Document cluster = object.content();
-        if (Ownership.isTerminating(cluster)) {
+        if (ObjectFields.isTerminating(cluster)) {
             natives.deleteAll(IDENTITY);
             return natives.owned().isEmpty() ? release(object) : Outcome.DONE;
         }

@@ -1,6 +1,7 @@
 package dev.portolan.compat.kubefed.sync;
 
 import dev.portolan.api.schema.KubeFedNames;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 
@@ -22,12 +23,7 @@ final class Ownership {
     }
 
     static boolean hasFinalizer(Document object, String finalizer) {
-        return object.items("metadata", "finalizers").stream()
-                .anyMatch(entry -> entry.asText().equals(finalizer));
-    }
-
-    static boolean isTerminating(Document object) {
-        return object.has("metadata", "deletionTimestamp");
+        return ObjectFields.finalizers(object).contains(finalizer);
     }
 
     static boolean isOwner(Document owner, Document object) {

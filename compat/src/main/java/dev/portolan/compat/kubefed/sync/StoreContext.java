@@ -3,6 +3,7 @@ package dev.portolan.compat.kubefed.sync;
 import dev.portolan.api.schema.KubeFedNames;
 import dev.portolan.compat.kubefed.KubeFedContext;
 import dev.portolan.compat.kubefed.KubeFedTranslator;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -48,7 +49,8 @@ record StoreContext(
         return Optional.ofNullable(pending.get(key))
                 .or(() -> stored(key).map(StoredObject::content))
                 .filter(object ->
-                        !Ownership.isTerminating(object) || !KubeFedTranslator.isKubeFed(object));
+                        !ObjectFields.isTerminating(object)
+                                || !KubeFedTranslator.isKubeFed(object));
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.portolan.dns.kubernetes.IndexedObject.Endpoint;
 import dev.portolan.dns.kubernetes.IndexedObject.EndpointSlice;
 import dev.portolan.dns.kubernetes.IndexedObject.Service;
 import dev.portolan.dns.kubernetes.IndexedObject.ServiceKind;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -70,7 +71,7 @@ public final class IndexedObjectParser {
     }
 
     private static Service parseService(ResourceKey key, Document document) {
-        List<String> clusterIps = strings(document.at("spec", "clusterIPs"));
+        List<String> clusterIps = ObjectFields.strings(document.at("spec", "clusterIPs"));
         if (clusterIps.isEmpty()) {
             clusterIps = List.of(document.text("spec", "clusterIP"));
         }
@@ -81,7 +82,7 @@ public final class IndexedObjectParser {
             kind = ServiceKind.HEADLESS;
         }
         List<String> externalAddresses =
-                new ArrayList<>(strings(document.at("spec", "externalIPs")));
+                new ArrayList<>(ObjectFields.strings(document.at("spec", "externalIPs")));
         for (JsonNode ingress : document.at("status", "loadBalancer", "ingress")) {
             String address = text(ingress, "ip");
             externalAddresses.add(address.isEmpty() ? text(ingress, "hostname") : address);
@@ -103,7 +104,9 @@ public final class IndexedObjectParser {
         return new Service(
                 key,
                 headless ? ServiceKind.HEADLESS : ServiceKind.CLUSTER_IP,
-                headless ? List.of() : parseAddresses(strings(document.at("spec", "ips"))),
+                headless
+                        ? List.of()
+                        : parseAddresses(ObjectFields.strings(document.at("spec", "ips"))),
                 parsePorts(document.at("spec", "ports")),
                 "",
                 List.of());
@@ -129,7 +132,7 @@ public final class IndexedObjectParser {
     private static void addAddresses(JsonNode endpoint, List<Endpoint> endpoints) {
         JsonNode target = endpoint.path("targetRef");
         String pod = target.path("kind").asText("Pod").equals("Pod") ? text(target, "name") : "";
-        for (String text : strings(endpoint.path("addresses"))) {
+        for (String text : ObjectFields.strings(endpoint.path("addresses"))) {
             ClusterIpParser.parse(text)
                     .ifPresent(address ->
                             endpoints.add(
@@ -170,12 +173,6 @@ public final class IndexedObjectParser {
 
     private static List<InetAddress> parseAddresses(List<String> strings) {
         return strings.stream().flatMap(text -> ClusterIpParser.parse(text).stream()).toList();
-    }
-
-    private static List<String> strings(JsonNode array) {
-        List<String> strings = new ArrayList<>();
-        array.forEach(element -> strings.add(element.asText()));
-        return strings;
     }
 
     /** Returns the field's text, or an empty string if the field is missing or null. */

@@ -3,12 +3,12 @@ package dev.portolan.scheduler.loop.workload;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.PodRequest;
 
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** A view of the pod template in a workload's manifest. Fields are read on demand. */
@@ -51,7 +51,7 @@ public record PodTemplate(JsonNode metadata, JsonNode spec) {
     }
 
     public Map<String, String> labels() {
-        return toStringMap(metadata.path("labels"));
+        return ObjectFields.stringMap(metadata.path("labels"));
     }
 
     /** Returns {@code priorityClassName}, or an empty string if it is not set. */
@@ -67,11 +67,5 @@ public record PodTemplate(JsonNode metadata, JsonNode spec) {
      */
     ResourceVector request() {
         return PodRequest.of(spec);
-    }
-
-    static Map<String, String> toStringMap(JsonNode node) {
-        Map<String, String> values = new LinkedHashMap<>();
-        node.properties().forEach(entry -> values.put(entry.getKey(), entry.getValue().asText()));
-        return values;
     }
 }

@@ -1,0 +1,45 @@
+package dev.portolan.model.object;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import dev.portolan.model.resource.Document;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Typed readers for standard fields of Kubernetes objects. An absent field reads as empty. */
+public final class ObjectFields {
+    private ObjectFields() {}
+
+    /** Returns true if the object's deletion has been requested. */
+    public static boolean isTerminating(Document object) {
+        return object.has("metadata", "deletionTimestamp");
+    }
+
+    public static List<String> finalizers(Document object) {
+        return strings(object.at("metadata", "finalizers"));
+    }
+
+    /** Returns the status of the first condition of a type, such as {@code True}. */
+    public static String conditionStatus(Document object, String type) {
+        for (JsonNode condition : object.at("status", "conditions")) {
+            if (condition.path("type").asText().equals(type)) {
+                return condition.path("status").asText();
+            }
+        }
+        return "";
+    }
+
+    /** Returns the elements of an array as text, in an unmodifiable list. */
+    public static List<String> strings(JsonNode array) {
+        return array.valueStream().map(JsonNode::asText).toList();
+    }
+
+    /** Returns the values of a JSON object as text, in a new map that keeps their order. */
+    public static Map<String, String> stringMap(JsonNode object) {
+        Map<String, String> values = new LinkedHashMap<>();
+        object.forEachEntry((key, value) -> values.put(key, value.asText()));
+        return values;
+    }
+}
