@@ -7,6 +7,8 @@ import dev.portolan.api.security.OidcTokenVerifier;
 import dev.portolan.api.security.RequestAuthenticator;
 import dev.portolan.api.security.ServiceAccountTokens;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.Optional;
 
 /**
@@ -15,24 +17,22 @@ import java.util.Optional;
  * @param certificate an externally managed server certificate, served to clients that request one
  *     of its names through SNI
  */
+@RecordBuilder
 public record EndpointSecurity(
         BearerTokens tokens,
         Optional<OidcTokenVerifier> oidc,
         Optional<ServiceAccountTokens> serviceAccounts,
         Optional<CertificateFiles> certificate,
-        AuditLog audit) {
+        AuditLog audit)
+        implements EndpointSecurityBuilder.With {
     /** Returns settings with static tokens, but no OIDC, external certificate or audit log. */
     public static EndpointSecurity of(BearerTokens tokens) {
         return new EndpointSecurity(
                 tokens, Optional.empty(), Optional.empty(), Optional.empty(), AuditLog.DISABLED);
     }
 
-    public EndpointSecurity withAudit(AuditLog newAudit) {
-        return new EndpointSecurity(tokens, oidc, serviceAccounts, certificate, newAudit);
-    }
-
     public EndpointSecurity withServiceAccounts(ServiceAccountTokens issuer) {
-        return new EndpointSecurity(tokens, oidc, Optional.of(issuer), certificate, audit);
+        return withServiceAccounts(Optional.of(issuer));
     }
 
     public RequestAuthenticator authenticator() {

@@ -52,13 +52,7 @@ public record ServingEndpoint(
     }
 
     public ServingEndpoint withTokens(BearerTokens tokens) {
-        return withSecurity(
-                new EndpointSecurity(
-                        tokens,
-                        security.oidc(),
-                        security.serviceAccounts(),
-                        security.certificate(),
-                        security.audit()));
+        return withSecurity(security.withTokens(tokens));
     }
 
     /**

@@ -3,6 +3,8 @@ package dev.portolan.api.protocol;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.List;
 import java.util.OptionalInt;
 
@@ -15,13 +17,15 @@ import java.util.OptionalInt;
  * @param message a human-readable description
  * @param retryAfterSeconds the delay before the client should retry
  */
+@RecordBuilder
 public record FailureStatus(
         int code,
         String reason,
         String message,
         Subject subject,
         List<StatusCause> causes,
-        OptionalInt retryAfterSeconds) {
+        OptionalInt retryAfterSeconds)
+        implements FailureStatusBuilder.With {
     /**
      * The object that the failure concerns. As in Kubernetes, {@code kind} holds the plural
      * resource name, except in validation errors.
@@ -53,16 +57,8 @@ public record FailureStatus(
         this(code, reason, message, Subject.NONE, List.of(), OptionalInt.empty());
     }
 
-    public FailureStatus withSubject(Subject newSubject) {
-        return new FailureStatus(code, reason, message, newSubject, causes, retryAfterSeconds);
-    }
-
-    public FailureStatus withCauses(List<StatusCause> newCauses) {
-        return new FailureStatus(code, reason, message, subject, newCauses, retryAfterSeconds);
-    }
-
     public FailureStatus withRetryAfter(int seconds) {
-        return new FailureStatus(code, reason, message, subject, causes, OptionalInt.of(seconds));
+        return withRetryAfterSeconds(OptionalInt.of(seconds));
     }
 
     public ObjectNode toJson() {

@@ -6,6 +6,8 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -17,13 +19,15 @@ import java.util.stream.Stream;
  * @param configurationVersion the last version whose configuration needed new pods; 0 if none did
  * @param dependencies the other objects that the version needs, which are not staged
  */
+@RecordBuilder
 public record WorkloadVersion(
         int number,
         Revision template,
         List<Configuration> configuration,
         String overrides,
         int configurationVersion,
-        List<Placement.Dependency> dependencies) {
+        List<Placement.Dependency> dependencies)
+        implements WorkloadVersionBuilder.With {
 
     /**
      * A ConfigMap or Secret of a version.
@@ -39,16 +43,6 @@ public record WorkloadVersion(
     public WorkloadVersion {
         configuration = List.copyOf(configuration);
         dependencies = List.copyOf(dependencies);
-    }
-
-    public WorkloadVersion withNumber(int newNumber) {
-        return new WorkloadVersion(
-                newNumber, template, configuration, overrides, configurationVersion, dependencies);
-    }
-
-    public WorkloadVersion withDependencies(List<Placement.Dependency> needed) {
-        return new WorkloadVersion(
-                number, template, configuration, overrides, configurationVersion, needed);
     }
 
     /** Returns the names of all snapshots that the version consists of. */

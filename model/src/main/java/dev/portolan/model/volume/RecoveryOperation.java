@@ -128,17 +128,9 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
 
         /** Returns the status of an operation that starts now. */
         public static Status started(ClusterName target, Map<String, Epoch> epochs, Instant now) {
-            return new Status(
-                            Phase.Running,
-                            "",
-                            Optional.of(target),
-                            epochs,
-                            Optional.of(now),
-                            Optional.empty(),
-                            Optional.empty(),
-                            Optional.empty(),
-                            List.of(),
-                            Map.of())
+            return PENDING.withTarget(Optional.of(target))
+                    .withStartEpochs(epochs)
+                    .withStartTime(Optional.of(now))
                     .running("Started", "moving the primary to " + target, now);
         }
 
@@ -148,17 +140,10 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
                 Map<String, Epoch> epochs,
                 Map<String, RestorePoint> points,
                 Instant now) {
-            return new Status(
-                            Phase.Running,
-                            "",
-                            Optional.of(primary),
-                            epochs,
-                            Optional.of(now),
-                            Optional.empty(),
-                            Optional.empty(),
-                            Optional.empty(),
-                            List.of(),
-                            points)
+            return PENDING.withTarget(Optional.of(primary))
+                    .withStartEpochs(epochs)
+                    .withStartTime(Optional.of(now))
+                    .withRestorePoints(points)
                     .running("Started", "rolling back the volumes on " + primary, now);
         }
 

@@ -1,5 +1,7 @@
 package dev.portolan.simulator.network;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.Optional;
 
 /**
@@ -10,25 +12,11 @@ import java.util.Optional;
  * @param down whether its processes are killed, so that connections are refused
  * @param delayFactor the multiplier for its delays
  */
+@RecordBuilder
 record LinkFaults(
-        Optional<PartitionMode> partition, boolean frozen, boolean down, double delayFactor) {
+        Optional<PartitionMode> partition, boolean frozen, boolean down, double delayFactor)
+        implements LinkFaultsBuilder.With {
     static final LinkFaults NONE = new LinkFaults(Optional.empty(), false, false, 1);
-
-    LinkFaults withPartition(Optional<PartitionMode> value) {
-        return new LinkFaults(value, frozen, down, delayFactor);
-    }
-
-    LinkFaults withFrozen(boolean value) {
-        return new LinkFaults(partition, value, down, delayFactor);
-    }
-
-    LinkFaults withDown(boolean value) {
-        return new LinkFaults(partition, frozen, value, delayFactor);
-    }
-
-    LinkFaults withDelayFactor(double value) {
-        return new LinkFaults(partition, frozen, down, value);
-    }
 
     boolean refuses() {
         return down || partition.equals(Optional.of(PartitionMode.REFUSE));

@@ -9,6 +9,8 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.function.Supplier;
 
 /**
@@ -20,6 +22,7 @@ import java.util.function.Supplier;
  * @param object the served form of the new object, or a null node for a delete
  * @param oldObject the served form of the stored object, or a null node
  */
+@RecordBuilder
 public record AdmissionRequest(
         Operation operation,
         KindConversion kinds,
@@ -29,7 +32,8 @@ public record AdmissionRequest(
         boolean dryRun,
         Supplier<JsonNode> options,
         Supplier<JsonNode> object,
-        Supplier<JsonNode> oldObject) {
+        Supplier<JsonNode> oldObject)
+        implements AdmissionRequestBuilder.With {
 
     /** The operations that a rule can name. A patch or an apply is an update or a create. */
     public enum Operation {
@@ -45,16 +49,7 @@ public record AdmissionRequest(
     }
 
     public AdmissionRequest withObject(JsonNode changed) {
-        return new AdmissionRequest(
-                operation,
-                kinds,
-                subresource,
-                key,
-                caller,
-                dryRun,
-                options,
-                () -> changed,
-                oldObject);
+        return withObject(() -> changed);
     }
 
     boolean isForNamespace() {
