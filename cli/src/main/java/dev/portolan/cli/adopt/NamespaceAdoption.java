@@ -228,11 +228,7 @@ public record NamespaceAdoption(
 
     private Optional<String> misplacedObject(List<Candidate> selected) {
         Map<String, Placement> placements =
-                control
-                        .list(
-                                ControlClient.path(
-                                        ResourceType.PLACEMENTS, "v1alpha1", namespace, ""))
-                        .stream()
+                control.list(ResourceType.PLACEMENTS, namespace).stream()
                         .collect(Collectors.toMap(Document::name, Placement::read));
         return selected.stream()
                 .flatMap(object ->

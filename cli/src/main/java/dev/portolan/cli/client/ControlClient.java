@@ -59,6 +59,11 @@ public final class ControlClient implements AutoCloseable {
         return Optional.of(require(answer, "GET " + path).body());
     }
 
+    /** Returns all objects of one of Portolan's own kinds, in a namespace or in all. */
+    public List<Document> list(ResourceType type, Namespace namespace) {
+        return list(path(type, "v1alpha1", namespace, ""));
+    }
+
     /** Returns all objects at a collection's API path. */
     public List<Document> list(String path) {
         return require(send("GET", path, "", ""), "GET " + path).body().items("items").stream()

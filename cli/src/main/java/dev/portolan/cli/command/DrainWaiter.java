@@ -127,9 +127,7 @@ final class DrainWaiter {
 
     /** Returns the placements that are assigned to the cluster or still run there. */
     private List<Placement> remainingPlacements(ControlClient control) {
-        return control
-                .list(ControlClient.path(ResourceType.PLACEMENTS, "v1alpha1", Namespace.NONE, ""))
-                .stream()
+        return control.list(ResourceType.PLACEMENTS, Namespace.NONE).stream()
                 .map(Placement::read)
                 .filter(placement -> placement.spec().request().pods() > 0)
                 .filter(this::usesCluster)

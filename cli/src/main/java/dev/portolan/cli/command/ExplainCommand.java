@@ -135,10 +135,7 @@ public final class ExplainCommand implements Callable<Integer> {
     }
 
     private String notFoundMessage(ControlClient client, Namespace workloadNamespace) {
-        List<Document> placements =
-                client.list(
-                        ControlClient.path(
-                                ResourceType.PLACEMENTS, "v1alpha1", workloadNamespace, ""));
+        List<Document> placements = client.list(ResourceType.PLACEMENTS, workloadNamespace);
         String hint =
                 placements.isEmpty()
                         ? "this namespace has no placements"

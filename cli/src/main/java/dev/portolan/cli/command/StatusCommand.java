@@ -62,6 +62,6 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     private static List<Document> list(ControlClient control, ResourceType type) {
-        return control.list(ControlClient.path(type, "v1alpha1", Namespace.NONE, ""));
+        return control.list(type, Namespace.NONE);
     }
 }

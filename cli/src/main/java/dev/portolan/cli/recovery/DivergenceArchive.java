@@ -1,6 +1,7 @@
 package dev.portolan.cli.recovery;
 
 import dev.portolan.replication.generation.TarWriter;
+import dev.portolan.replication.pages.PageDigest;
 
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
@@ -14,7 +15,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * The program that {@link DivergenceFetcher} runs in a volume agent's container, whose image has no
@@ -38,7 +38,7 @@ public final class DivergenceArchive {
     }
 
     static void write(Path directory, OutputStream out) throws IOException {
-        MessageDigest digest = newDigest();
+        MessageDigest digest = PageDigest.newSha256();
         new TarWriter(new DigestOutputStream(out, digest)).write(directory);
         out.write(digest.digest());
     }
@@ -55,7 +55,7 @@ public final class DivergenceArchive {
                 return false;
             }
             InputStream in = Channels.newInputStream(channel);
-            MessageDigest digest = newDigest();
+            MessageDigest digest = PageDigest.newSha256();
             while (channel.position() < archiveBytes) {
                 digest.update(
                         in.readNBytes((int) Math.min(1 << 20, archiveBytes - channel.position())));
@@ -63,14 +63,6 @@ public final class DivergenceArchive {
             boolean complete = MessageDigest.isEqual(digest.digest(), in.readNBytes(DIGEST_BYTES));
             channel.truncate(archiveBytes).force(true);
             return complete;
-        }
-    }
-
-    private static MessageDigest newDigest() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
         }
     }
 }

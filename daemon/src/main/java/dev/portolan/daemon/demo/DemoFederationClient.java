@@ -27,11 +27,7 @@ final class DemoFederationClient {
     }
 
     List<MemberCluster> members() {
-        return client
-                .list(
-                        ControlClient.path(
-                                ResourceType.MEMBER_CLUSTERS, API_VERSION, Namespace.NONE, ""))
-                .stream()
+        return client.list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE).stream()
                 .map(MemberCluster::read)
                 .toList();
     }
@@ -42,11 +38,7 @@ final class DemoFederationClient {
     }
 
     List<Placement> placements() {
-        return client
-                .list(ControlClient.path(ResourceType.PLACEMENTS, API_VERSION, SHOP, ""))
-                .stream()
-                .map(Placement::read)
-                .toList();
+        return client.list(ResourceType.PLACEMENTS, SHOP).stream().map(Placement::read).toList();
     }
 
     Optional<Placement> placement(String name) {

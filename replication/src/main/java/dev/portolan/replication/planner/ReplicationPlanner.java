@@ -7,7 +7,6 @@ import dev.portolan.model.cluster.LatencyMatrix;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberStorageClass;
 import dev.portolan.model.placement.PlacementVerdict;
-import dev.portolan.model.resource.Condition;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
@@ -236,7 +235,7 @@ public final class ReplicationPlanner {
     }
 
     private boolean isWithinGracePeriod(MemberCluster member, Instant now) {
-        return notReadySince(member)
+        return member.notReadySince()
                 .map(since -> since.plus(options.replaceAfter()).isAfter(now))
                 .orElse(false);
     }
@@ -253,17 +252,5 @@ public final class ReplicationPlanner {
             ReplicationPolicy.Spec policy, MemberCluster member, String federationClass) {
         String replicaClass = policy.storageClassOn(member, federationClass);
         return member.spec().storageClasses().getOrDefault(replicaClass, replicaClass);
-    }
-
-    /**
-     * Returns the time at which a member stopped being ready, or empty if it is ready or has no
-     * Ready condition.
-     */
-    public static Optional<Instant> notReadySince(MemberCluster member) {
-        return member.status().conditions().stream()
-                .filter(condition -> condition.type().equals(MemberCluster.READY))
-                .filter(condition -> !condition.isTrue())
-                .map(Condition::lastTransitionTime)
-                .findFirst();
     }
 }

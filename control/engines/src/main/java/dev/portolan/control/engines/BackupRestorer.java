@@ -1,5 +1,8 @@
 package dev.portolan.control.engines;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+
 import dev.portolan.control.engines.atomix.AtomixInitialState;
 import dev.portolan.control.raft.LogPosition;
 import dev.portolan.control.raft.RaftMembership;
@@ -156,13 +159,8 @@ public final class BackupRestorer {
     }
 
     private static void deleteRecursively(Path tempDirectory) throws IOException {
-        if (!Files.exists(tempDirectory)) {
-            return;
-        }
-        try (Stream<Path> files = Files.walk(tempDirectory)) {
-            for (Path file : files.toList().reversed()) {
-                Files.delete(file);
-            }
+        if (Files.exists(tempDirectory)) {
+            MoreFiles.deleteRecursively(tempDirectory, RecursiveDeleteOption.ALLOW_INSECURE);
         }
     }
 }
