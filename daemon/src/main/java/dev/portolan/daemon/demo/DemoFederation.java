@@ -161,6 +161,10 @@ public final class DemoFederation implements AutoCloseable {
         this.placementClient =
                 lifecycle.add("placing", new PlacementClient(access, firstNode.grpc().port()));
         this.federation = new DemoFederationClient(client);
+        startAgents();
+    }
+
+    private void startAgents() {
         narrator.printStep("starting the agents in the member clusters");
         PeerAuthority authority = PeerAuthority.create(clock.instant());
         fleet.members()
