@@ -78,6 +78,7 @@ final class HealthSelfCheck {
         }
     }
 
+    /** Avoids {@code java.net.http}, which costs a small JVM about 16 MiB more resident memory. */
     private boolean probe() {
         try {
             var connection = (HttpURLConnection) endpoint.toURL().openConnection();
