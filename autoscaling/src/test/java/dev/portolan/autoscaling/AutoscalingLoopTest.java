@@ -44,7 +44,7 @@ final class AutoscalingLoopTest implements ScaleClient {
             new MemberUsage(List.of(), BUSY.sample().stream().toList(), List.of());
     private static final String AT_LEAST_NINE =
             "'rules': [{'name': 'always', 'schedule': '@hourly', 'duration': '2h', 'minReplicas':"
-                + " 9}]";
+                    + " 9}]";
 
     @AutoClose private final InMemoryStore store = new InMemoryStore();
     private final Map<String, Integer> scaled = new HashMap<>();
