@@ -43,6 +43,7 @@
     <module>cli</module>
     <module>config</module>
     <module>console</module>
+    <module>telemetry</module>
     <module>daemon</module>
     <module>chaos-tests</module>
     <module>benchmarks</module>
@@ -288,6 +289,11 @@
       <dependency>
         <groupId>dev.portolan</groupId>
         <artifactId>portolan-autoscaling</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.portolan</groupId>
+        <artifactId>portolan-telemetry</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

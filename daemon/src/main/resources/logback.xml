@@ -5,14 +5,14 @@
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="CONSOLE" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
-    <filter class="dev.portolan.daemon.telemetry.MemberConnectionLogFilter"/>
+    <filter class="dev.portolan.telemetry.MemberConnectionLogFilter"/>
     <encoder>
       <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0} %msg%n</pattern>
     </encoder>
   </appender>
   <appender name="FILE" class="ch.qos.logback.core.FileAppender">
     <file>${portolan.log.file:-portolan.log}</file>
-    <filter class="dev.portolan.daemon.telemetry.MemberConnectionLogFilter"/>
+    <filter class="dev.portolan.telemetry.MemberConnectionLogFilter"/>
     <encoder>
       <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0} %msg%n</pattern>
     </encoder>

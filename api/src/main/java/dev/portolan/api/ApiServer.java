@@ -4,7 +4,6 @@ import dev.portolan.api.admission.dynamic.DynamicAdmission;
 import dev.portolan.api.admission.match.AdmissionObserver;
 import dev.portolan.api.audit.AuditLog;
 import dev.portolan.api.audit.RequestAudit;
-import dev.portolan.api.crd.CrdLoop;
 import dev.portolan.api.crd.CrdReconciler;
 import dev.portolan.api.flow.ClientConnection;
 import dev.portolan.api.kube.KubernetesApi;
@@ -18,6 +17,9 @@ import dev.portolan.api.listener.HttpsListener;
 import dev.portolan.api.schema.KindCatalog;
 import dev.portolan.api.security.AuthenticationResult;
 import dev.portolan.api.security.UserIdentity;
+import dev.portolan.controller.ControllerRuntime;
+import dev.portolan.model.control.Leadership;
+import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.ResourceStore;
 
 import io.vertx.core.Vertx;
@@ -55,9 +57,9 @@ public final class ApiServer implements AutoCloseable {
 
     private final HttpsListener listener;
     private final KubernetesApi api;
-    private final CrdLoop crds;
+    private final ControllerRuntime crds;
 
-    private ApiServer(HttpsListener listener, KubernetesApi api, CrdLoop crds) {
+    private ApiServer(HttpsListener listener, KubernetesApi api, ControllerRuntime crds) {
         this.listener = listener;
         this.api = api;
         this.crds = crds;
@@ -109,11 +111,11 @@ public final class ApiServer implements AutoCloseable {
                         options.collectsGarbage(),
                         clock,
                         random);
-        CrdLoop crds = new CrdLoop(new CrdReconciler(kinds, store, verbs::deleteAll, clock));
+        var crds = new CrdReconciler(kinds, store, verbs::deleteAll, clock);
         KubernetesApi api =
                 new KubernetesApi(
                         kinds,
-                        crds::afterWrite,
+                        crds::updateStatuses,
                         store,
                         new ApiDiscoveryHandler(kinds, options.kubernetesVersion()),
                         verbs,
@@ -142,8 +144,11 @@ public final class ApiServer implements AutoCloseable {
                         request -> route(request, mounts, httpHandler, audit),
                         httpHandler::close);
         LOG.info("event=api-started cluster={} url={}", options.name(), listener.url());
-        crds.start();
-        return new ApiServer(listener, api, crds);
+        var ports =
+                new ControllerRuntime.Ports(
+                        store, Leadership.always(new Term(0)), (_, _, _, _) -> {});
+        return new ApiServer(
+                listener, api, ControllerRuntime.start(ports, List.of(crds.controller())));
     }
 
     private static void route(

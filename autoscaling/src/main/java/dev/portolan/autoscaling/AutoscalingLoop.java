@@ -1,10 +1,9 @@
 package dev.portolan.autoscaling;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.collect.MultimapBuilder;
-import com.google.common.collect.SetMultimap;
 
 import dev.portolan.controller.Controller;
+import dev.portolan.controller.Informer;
 import dev.portolan.controller.Listeners;
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
@@ -77,9 +76,10 @@ public final class AutoscalingLoop implements Reconciler<ResourceKey> {
     /** The autoscalers that wait for the members' usage. */
     private final Map<ResourceKey, FleetUsage> waiting = new ConcurrentHashMap<>();
 
-    /** Guarded by this. */
-    private final SetMultimap<String, ResourceKey> byTarget =
-            MultimapBuilder.hashKeys().treeSetValues().build();
+    private final Informer<StoredObject> live =
+            new Informer<>(object -> Optional.of(object).filter(AutoscalingLoop::isLive));
+    private final Informer<StoredObject>.Index<String> byTarget =
+            live.indexBy(AutoscalingLoop::targetOf);
 
     private AutoscalingLoop(Ports ports, Duration period, Term term) {
         this.ports = ports;
@@ -99,14 +99,10 @@ public final class AutoscalingLoop implements Reconciler<ResourceKey> {
     }
 
     @Override
-    public synchronized void observe(WatchEvent event, Consumer<ResourceKey> enqueue) {
-        StoredObject object = event.object();
-        byTarget.remove(targetOf(event.previous().orElse(object)), object.key());
-        if (event.type() != WatchEvent.Type.DELETED && isLive(object)) {
-            byTarget.put(targetOf(object), object.key());
-        }
+    public void observe(WatchEvent event, Consumer<ResourceKey> enqueue) {
+        live.observe(event);
         if (event.type() == WatchEvent.Type.ADDED) {
-            enqueue.accept(object.key());
+            enqueue.accept(event.object().key());
         }
     }
 
@@ -186,8 +182,8 @@ public final class AutoscalingLoop implements Reconciler<ResourceKey> {
         }
     }
 
-    private synchronized List<ResourceKey> withTarget(String target) {
-        return byTarget.get(target).stream().limit(MAX_NAMED_RIVALS).toList();
+    private List<ResourceKey> withTarget(String target) {
+        return byTarget.get(target, MAX_NAMED_RIVALS).stream().map(StoredObject::key).toList();
     }
 
     private static String targetOf(StoredObject object) {

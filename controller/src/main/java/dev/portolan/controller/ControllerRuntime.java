@@ -2,6 +2,7 @@ package dev.portolan.controller;
 
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
+import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.ResourceStore;
 
 import io.micrometer.core.instrument.MeterRegistry;
@@ -43,6 +44,12 @@ public final class ControllerRuntime implements AutoCloseable {
                     new SimpleMeterRegistry(),
                     new ControllerLiveness(),
                     new ControllerFailures());
+        }
+
+        /** Returns ports for controllers that run on followers too. */
+        public Ports onEveryNode() {
+            return new Ports(
+                    store, Leadership.always(new Term(0)), events, metrics, liveness, failures);
         }
     }
 

@@ -29,9 +29,9 @@ import dev.portolan.daemon.command.DnsCommand;
 import dev.portolan.daemon.command.EncryptionCommand;
 import dev.portolan.daemon.command.InitCommand;
 import dev.portolan.daemon.command.VolumeAgentCommand;
-import dev.portolan.daemon.telemetry.JdkLogBridge;
 import dev.portolan.dns.socket.UdpSocket;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.telemetry.JdkLogBridge;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The commands with which {@code deploy/class-archive} trains the command line's AOT cache. They
- * use TLS, both APIs of an empty control node, and every output format.
+ * The commands with which {@code deploy/class-archive} trains the AOT caches of the command line
+ * and the daemon. They use TLS, both APIs of an empty control node, and every output format.
  */
 final class TrainingCommands {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);

@@ -5,22 +5,29 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.schema.KindCatalog;
 import dev.portolan.api.schema.StoredCrd;
+import dev.portolan.controller.Controller;
+import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -30,8 +37,14 @@ import java.util.function.Predicate;
  * <p>Every write has a revision precondition, so all control nodes may reconcile at once, and any
  * of them finishes what another began. Thread-safe. Calls block.
  */
-public final class CrdReconciler {
+public final class CrdReconciler implements Reconciler<ResourceKey> {
     private static final Logger LOG = LoggerFactory.getLogger(CrdReconciler.class);
+
+    /** The only key, because a definition's names depend on those of all others. */
+    private static final ResourceKey ALL =
+            ResourceKey.of(ResourceType.CUSTOM_RESOURCE_DEFINITIONS, "");
+
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     private final KindCatalog catalog;
     private final ResourceStore store;
@@ -61,13 +74,36 @@ public final class CrdReconciler {
         this.clock = clock;
     }
 
-    /** Returns the definitions in this node's copy; the same instance while none changes. */
-    List<StoredCrd> definitions() {
+    /** Returns the controller that every API server runs, as kube-apiserver does. */
+    public Controller<ResourceKey> controller() {
+        return Controller.of("definitions", Controller.Concurrency.PER_KEY, _ -> this);
+    }
+
+    @Override
+    public List<ResourceType> types() {
+        return List.of(ALL.type());
+    }
+
+    @Override
+    public void observe(WatchEvent event, Consumer<ResourceKey> enqueue) {
+        enqueue.accept(ALL);
+    }
+
+    @Override
+    public ReconcileResult reconcile(ResourceKey all) {
+        boolean updated = updateStatuses();
+        return finishDeletions() && updated
+                ? ReconcileResult.DONE
+                : ReconcileResult.after(RETRY_DELAY);
+    }
+
+    private List<StoredCrd> definitions() {
         return catalog.definitions(ReadConsistency.LOCAL);
     }
 
     /**
-     * Accepts names and establishes definitions.
+     * Accepts names and establishes definitions. The server also calls it after a client's write,
+     * so that the kinds are served when the client gets its response.
      *
      * @return true if every status is up to date; false if a write must be retried
      */

@@ -40,6 +40,7 @@ public final class RequestCost {
     private static final long LARGE_OBJECT_BYTES = 128 * 1024;
 
     private static final ScopedValue<RequestPermit> CURRENT_REQUEST = ScopedValue.newInstance();
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
     private RequestCost() {}
 
@@ -81,12 +82,12 @@ public final class RequestCost {
 
     /** Runs work on the current platform thread, and charges its CPU time. */
     static <T> T chargeCpuTime(RequestPermit permit, Supplier<T> work) {
-        ThreadMXBean threadBean = ManagementFactory.getThreadMXBean();
-        long startNanos = threadBean.getCurrentThreadCpuTime();
+
+        long startNanos = THREADS.getCurrentThreadCpuTime();
         try {
             return ScopedValue.where(CURRENT_REQUEST, permit).call(work::get);
         } finally {
-            permit.charge(threadBean.getCurrentThreadCpuTime() - startNanos);
+            permit.charge(THREADS.getCurrentThreadCpuTime() - startNanos);
             if (permit.largeObjectLock().isHeldByCurrentThread()) {
                 permit.largeObjectLock().unlock();
             }

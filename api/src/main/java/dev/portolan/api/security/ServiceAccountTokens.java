@@ -28,6 +28,7 @@ import dev.portolan.model.resource.StoredObject;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.nio.charset.StandardCharsets;
 import java.text.ParseException;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -215,7 +216,7 @@ public final class ServiceAccountTokens {
         if (!token.startsWith(TOKEN_PREFIX)) {
             return Optional.empty();
         }
-        HashCode digest = Hashing.sha256().hashUnencodedChars(token);
+        HashCode digest = Hashing.sha256().hashString(token, StandardCharsets.UTF_8);
         return Optional.ofNullable(signed.getIfPresent(digest))
                 .or(() -> {
                     Optional<Document> claims = verifySignature(token);

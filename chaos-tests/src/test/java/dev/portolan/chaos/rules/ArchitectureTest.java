@@ -84,6 +84,17 @@ class ArchitectureTest {
                     Map.entry("control", Set.of("model")),
                     Map.entry("members", Set.of("model", "controller")),
                     Map.entry("api", Set.of("model", "controller")),
+                    Map.entry(
+                            "telemetry",
+                            Set.of(
+                                    "model",
+                                    "controller",
+                                    "api",
+                                    "config",
+                                    "control",
+                                    "dns",
+                                    "members",
+                                    "propagation")),
                     Map.entry("config", Set.of("model")),
                     Map.entry("simulator", Set.of("model", "api", "control")),
                     Map.entry(
@@ -99,6 +110,7 @@ class ArchitectureTest {
                                     "members",
                                     "propagation",
                                     "autoscaling",
+                                    "telemetry",
                                     "compat",
                                     "cli",
                                     "api",

@@ -10,7 +10,7 @@ import dev.portolan.daemon.node.DataDirectory;
 import dev.portolan.daemon.node.IdleCollections;
 import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.daemon.node.ReloadLoop;
-import dev.portolan.daemon.telemetry.JsonLogs;
+import dev.portolan.telemetry.JsonLogs;
 
 import io.vertx.core.Vertx;
 

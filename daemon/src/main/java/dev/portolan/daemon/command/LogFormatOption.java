@@ -1,7 +1,7 @@
 package dev.portolan.daemon.command;
 
 import dev.portolan.config.LogFormat;
-import dev.portolan.daemon.telemetry.JsonLogs;
+import dev.portolan.telemetry.JsonLogs;
 
 import picocli.CommandLine.Option;
 

@@ -5,14 +5,11 @@ import dev.portolan.api.ApiServerOptions;
 import dev.portolan.api.ProtocolMount;
 import dev.portolan.api.admission.dynamic.DynamicAdmission;
 import dev.portolan.api.console.ConsoleServer;
-import dev.portolan.api.controller.ApiControllers;
-import dev.portolan.api.controller.ScaleSubresourceClient;
 import dev.portolan.api.flow.FlowControl;
 import dev.portolan.api.flow.UserLimits;
 import dev.portolan.api.grpc.GrpcApiServer;
 import dev.portolan.api.grpc.PlacementJsonRoutes;
 import dev.portolan.api.grpc.StoreBackedPlacementOperations;
-import dev.portolan.api.kube.http.ApiHttpHandler;
 import dev.portolan.api.kube.verb.VerbDispatcher;
 import dev.portolan.api.kube.view.FederatedView;
 import dev.portolan.api.listener.EndpointSecurity;
@@ -25,19 +22,14 @@ import dev.portolan.api.schema.ViewKinds;
 import dev.portolan.api.security.ServiceAccountTokens;
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.compat.kubefed.sync.KubeFedAdmission;
-import dev.portolan.compat.kubefed.sync.KubeFedController;
 import dev.portolan.config.PortolanConfig;
-import dev.portolan.controller.Controller;
-import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.daemon.diff.DiffRoute;
-import dev.portolan.daemon.telemetry.AdmissionMetrics;
 import dev.portolan.dns.DnsServer;
 import dev.portolan.members.pull.AgentEndpoint;
 import dev.portolan.members.pull.AgentRegistry;
 import dev.portolan.members.pull.PullProtocol;
 import dev.portolan.members.view.MemberLink;
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.control.EventSink;
 import dev.portolan.model.net.HostPort;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.propagation.diff.TemplateDryRun;
@@ -45,12 +37,12 @@ import dev.portolan.scheduler.Scheduler;
 import dev.portolan.scheduler.loop.whatif.DecisionReplayer;
 import dev.portolan.scheduler.loop.whatif.SimulatedWhatIf;
 import dev.portolan.scheduler.loop.workload.PlaceableObjects;
+import dev.portolan.telemetry.AdmissionMetrics;
 
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
 import java.io.IOException;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -99,7 +91,7 @@ final class ApiWiring {
                         UserLimits.of(
                                 fairness.cpuPercent(), fairness.cpuBurst(), fairness.watches()));
         kinds = new KindCatalog(KindRegistry.federation().withKinds(ViewKinds.served()), store);
-        admissions = DnsNameAdmission.afterBuiltIns(kinds, store);
+        admissions = DnsNameAdmission.afterBuiltIns(kinds, core.control());
         dynamicAdmission = new DynamicAdmission(store, kinds, new AdmissionMetrics(registry));
         whatIf = new SimulatedWhatIf(Scheduler.standard(), core.control()::state, clock);
         placements =
@@ -153,10 +145,7 @@ final class ApiWiring {
                                 clock,
                                 environment.random(),
                                 new ProtocolMount(PullProtocol.PREFIX, agents::handle)));
-        lifecycle.add(
-                "api-controllers",
-                ControllerRuntime.start(
-                        core.telemetry().controllerPorts(), controllersOver(api.router())));
+        core.loops().useApi(api.router(), kinds::current);
         return api;
     }
 
@@ -182,18 +171,6 @@ final class ApiWiring {
                                 "console",
                                 ConsoleServer.start(
                                         environment.vertx(), endpoint(listen), api.router())));
-    }
-
-    private List<Controller<?>> controllersOver(ApiHttpHandler.Router api) {
-        EventSink events = core.telemetry().events();
-        List<Controller<?>> controllers =
-                new ArrayList<>(
-                        ApiControllers.of(
-                                store, api, kinds::current, events, clock, environment.random()));
-        controllers.add(KubeFedController.of(store, api, kinds::current, events, clock));
-        controllers.add(
-                core.loops().autoscaling(new ScaleSubresourceClient(store, api, kinds::current)));
-        return controllers;
     }
 
     private FederatedView startFederatedView() {

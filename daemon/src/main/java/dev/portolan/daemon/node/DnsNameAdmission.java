@@ -5,13 +5,13 @@ import dev.portolan.api.admission.BuiltInAdmissionChecks;
 import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.schema.KindLookup;
 import dev.portolan.api.validation.AdmissionCheck;
+import dev.portolan.control.engines.ControlNode;
 import dev.portolan.discovery.names.GlobalNamesBuilder;
 import dev.portolan.discovery.names.NameRefusal;
 import dev.portolan.dns.names.GlobalNameValidator;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.scheduler.loop.workload.WorkloadAdmissionCheck;
 
 import java.util.ArrayList;
@@ -24,11 +24,11 @@ import java.util.List;
  */
 record DnsNameAdmission(GlobalNameValidator nameReview) implements AdmissionCheck {
     /** Returns all admission checks of a control node, in execution order. */
-    static List<AdmissionCheck> afterBuiltIns(KindLookup kinds, ResourceStore store) {
+    static List<AdmissionCheck> afterBuiltIns(KindLookup kinds, ControlNode control) {
         List<AdmissionCheck> admissions = new ArrayList<>(BuiltInAdmissionChecks.inOrder(kinds));
-        admissions.add(new DnsNameAdmission(new GlobalNameValidator(store)));
+        admissions.add(new DnsNameAdmission(new GlobalNameValidator(control::state)));
         admissions.add(new AutoscalerCheck());
-        admissions.add(new WorkloadAdmission(new WorkloadAdmissionCheck(store)));
+        admissions.add(new WorkloadAdmission(new WorkloadAdmissionCheck(control.store())));
         return List.copyOf(admissions);
     }
 

@@ -5,21 +5,26 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryUsage;
 
 import javax.management.NotificationEmitter;
 import javax.management.NotificationListener;
 import javax.management.openmbean.CompositeData;
 
 /**
- * Spaces out G1's periodic collections while they free nothing. They shrink the heap of a quiet
- * daemon, but each marks all live objects, which takes seconds of CPU time in a large federation.
- * With another collector, or without {@code G1PeriodicGCInterval}, this does nothing.
+ * Spaces out G1's periodic collections if the heap is large, and while they free nothing. They
+ * shrink the heap of a quiet daemon, but each marks all live objects, which takes seconds of CPU
+ * time in a large federation. With another collector, or without {@code G1PeriodicGCInterval}, this
+ * does nothing.
  */
 public final class IdleCollections {
     private static final String INTERVAL_OPTION = "G1PeriodicGCInterval";
     private static final String PERIODIC_CAUSE = "G1 Periodic Collection";
     private static final int BACKOFF_FACTOR = 4;
     private static final int MAX_FACTOR = 16;
+
+    /** Marking this much in every interval of 15 s takes about 1 % of a core. */
+    private static final long USED_BYTES_PER_FACTOR = 128L << 20;
 
     private int factor = 1;
 
@@ -40,10 +45,12 @@ public final class IdleCollections {
                             GarbageCollectionNotificationInfo.from(
                                             (CompositeData) notification.getUserData())
                                     .getGcCause();
+                    MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
                     int factor =
                             collections.intervalFactorAfter(
                                     cause.equals(PERIODIC_CAUSE),
-                                    Runtime.getRuntime().totalMemory());
+                                    heap.getCommitted(),
+                                    heap.getUsed());
                     options.setVMOption(INTERVAL_OPTION, Long.toString(factor * intervalMillis));
                 };
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
@@ -58,14 +65,20 @@ public final class IdleCollections {
      * Returns the multiple of the configured interval that applies after a young collection. A
      * periodic one shrinks the heap only later.
      */
-    synchronized int intervalFactorAfter(boolean isPeriodic, long newHeapBytes) {
-        if (newHeapBytes != heapBytes) {
-            heapBytes = newHeapBytes;
-            resizedSincePeriodic = true;
+    synchronized int intervalFactorAfter(boolean isPeriodic, long newHeapBytes, long usedBytes) {
+        if (newHeapBytes > heapBytes + heapBytes / 8) {
             factor = 1;
         }
+        resizedSincePeriodic |= newHeapBytes != heapBytes;
+        heapBytes = newHeapBytes;
         if (isPeriodic) {
-            factor = resizedSincePeriodic ? 1 : Math.min(BACKOFF_FACTOR * factor, MAX_FACTOR);
+            factor =
+                    Math.clamp(
+                            resizedSincePeriodic
+                                    ? usedBytes / USED_BYTES_PER_FACTOR
+                                    : (long) BACKOFF_FACTOR * factor,
+                            1,
+                            MAX_FACTOR);
             resizedSincePeriodic = false;
         }
         return factor;

@@ -3,20 +3,22 @@ package dev.portolan.daemon.node;
 import com.google.common.base.Suppliers;
 
 import dev.portolan.api.SystemObjectInitializer;
+import dev.portolan.api.controller.ApiControllers;
+import dev.portolan.api.controller.ScaleSubresourceClient;
+import dev.portolan.api.kube.http.ApiHttpHandler;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.autoscaling.AutoscalingLoop;
+import dev.portolan.compat.kubefed.sync.KubeFedController;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.control.engines.ControlNode;
 import dev.portolan.controller.Controller;
 import dev.portolan.controller.ControllerRuntime;
-import dev.portolan.daemon.telemetry.NodeTelemetry;
 import dev.portolan.dns.names.GlobalNameStatusController;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.InventoryOptions;
 import dev.portolan.members.pull.AgentTunnels;
 import dev.portolan.members.view.MemberLink;
 import dev.portolan.members.view.ResourceMetricsReader;
-import dev.portolan.model.autoscale.ScaleClient;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.EventSink;
@@ -31,6 +33,7 @@ import dev.portolan.propagation.runtime.MembersRuntime;
 import dev.portolan.replication.controller.ReplicationControllers;
 import dev.portolan.scheduler.loop.SchedulingLoopDriver;
 import dev.portolan.scheduler.loop.rebalancing.RebalanceController;
+import dev.portolan.telemetry.NodeTelemetry;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,28 +42,41 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
 
 /**
- * The control loops that act while this node is the leader: scheduling, DNS name status,
- * rebalancing, member clusters and volume replication. A background thread starts them once the
- * control cluster has a leader.
+ * The control loops that act while this node is the leader. A background thread starts them once
+ * the control cluster has a leader.
  */
 final class LeaderLoops implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderLoops.class);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
+    /**
+     * The parts of the node that the loops work with.
+     *
+     * @param limitedStore the store under the storage quotas
+     */
+    record Ports(
+            ControlNode control,
+            ResourceStore limitedStore,
+            NodeTelemetry telemetry,
+            SchedulingLoopDriver placement,
+            RebalancePreview moves,
+            PortolanConfig.Inventory inventory,
+            RelayIdentity relayIdentity) {}
+
+    private record Api(ApiHttpHandler.Router router, Supplier<KindRegistry> kinds) {}
+
+    private final Ports ports;
     private final ControlNode control;
-    private final ResourceStore limitedStore;
     private final NodeTelemetry telemetry;
-    private final SchedulingLoopDriver placementDriver;
-    private final RebalancePreview rebalanceAdvice;
     private final PortolanNode.Environment environment;
-    private final InventoryOptions inventory;
-    private final RelayIdentity relayIdentity;
+    private final CompletableFuture<Api> startedApi = new CompletableFuture<>();
     private final Duration leaderTimeout;
     private final boolean retryForever;
     private final ComponentLifecycle lifecycle = new ComponentLifecycle();
@@ -69,67 +85,32 @@ final class LeaderLoops implements AutoCloseable {
     private volatile boolean closed;
     private volatile Optional<MembersRuntime> runningMembers = Optional.empty();
 
-    private LeaderLoops(
-            ControlNode control,
-            ResourceStore limitedStore,
-            NodeTelemetry telemetry,
-            SchedulingLoopDriver placementDriver,
-            RebalancePreview rebalanceAdvice,
+    /**
+     * @param leaderTimeout the time to wait for a leader in one attempt
+     * @param retryForever true to keep waiting after a timeout; if false, {@link #awaitStarted}
+     *     fails
+     */
+    LeaderLoops(
+            Ports ports,
             PortolanNode.Environment environment,
-            PortolanConfig.Inventory inventory,
-            RelayIdentity relayIdentity,
             Duration leaderTimeout,
             boolean retryForever) {
-        this.inventory =
-                new InventoryOptions(
-                        Namespace.of(inventory.namespace()),
-                        inventory.clusterSet(),
-                        inventory.accessProvider());
-        this.relayIdentity = relayIdentity;
-        this.control = control;
-        this.limitedStore = limitedStore;
-        this.telemetry = telemetry;
-        this.placementDriver = placementDriver;
-        this.rebalanceAdvice = rebalanceAdvice;
+        this.ports = ports;
+        control = ports.control();
+        telemetry = ports.telemetry();
         this.environment = environment;
         this.leaderTimeout = leaderTimeout;
         this.retryForever = retryForever;
     }
 
-    /**
-     * Starts the background thread and returns immediately.
-     *
-     * @param limitedStore the store under the storage quotas
-     * @param telemetry observes the events of the loops and their writes to members
-     * @param leaderTimeout the time to wait for a leader in one attempt
-     * @param retryForever true to keep waiting after a timeout; if false, {@link #awaitStarted}
-     *     fails
-     */
-    static LeaderLoops start(
-            ControlNode control,
-            ResourceStore limitedStore,
-            NodeTelemetry telemetry,
-            SchedulingLoopDriver placementDriver,
-            RebalancePreview rebalanceAdvice,
-            PortolanNode.Environment environment,
-            PortolanConfig.Inventory inventory,
-            RelayIdentity relayIdentity,
-            Duration leaderTimeout,
-            boolean retryForever) {
-        LeaderLoops loops =
-                new LeaderLoops(
-                        control,
-                        limitedStore,
-                        telemetry,
-                        placementDriver,
-                        rebalanceAdvice,
-                        environment,
-                        inventory,
-                        relayIdentity,
-                        leaderTimeout,
-                        retryForever);
-        loops.thread.start();
-        return loops;
+    /** Starts the background thread and returns at once. */
+    void start() {
+        thread.start();
+    }
+
+    /** Passes on the API, through which some controllers write. They start after this call. */
+    void useApi(ApiHttpHandler.Router router, Supplier<KindRegistry> kinds) {
+        startedApi.complete(new Api(router, kinds));
     }
 
     /**
@@ -150,27 +131,6 @@ final class LeaderLoops implements AutoCloseable {
         return runningMembers
                 .map(MembersRuntime::tunnels)
                 .filter(_ -> control.leadership().leaderTerm().isPresent());
-    }
-
-    /** Returns the autoscaling controller, which needs the API and so starts after the others. */
-    Controller<ResourceKey> autoscaling(ScaleClient scales) {
-        Duration period = environment.timing().members().autoscalingPeriod();
-        var ports =
-                new AutoscalingLoop.Ports(
-                        control.store(),
-                        control.leadership(),
-                        telemetry.events(),
-                        scales,
-                        // The autoscalers of one period run together, and share one view.
-                        Suppliers.memoizeWithExpiration(
-                                () ->
-                                        runningMembers
-                                                .map(MembersRuntime::workloads)
-                                                .orElse(Map.of()),
-                                period.dividedBy(10)),
-                        new ResourceMetricsReader(this::link, period.dividedBy(2))::read,
-                        environment.clock());
-        return AutoscalingLoop.of(ports, period);
     }
 
     /** Returns the means to reach a member for a user's request, on any node. */
@@ -200,25 +160,32 @@ final class LeaderLoops implements AutoCloseable {
                 // so check that it can decrypt the Secrets.
                 control.requireSecretKeys();
             }
-            placementDriver.start();
+            ports.placement().start();
+            var inventory =
+                    new InventoryOptions(
+                            Namespace.of(ports.inventory().namespace()),
+                            ports.inventory().clusterSet(),
+                            ports.inventory().accessProvider());
             MembersRuntime members =
                     lifecycle.add(
                             "members",
                             MembersRuntime.start(
                                     telemetry.controllerPorts(),
-                                    limitedStore,
+                                    ports.limitedStore(),
                                     telemetry.memberWrites(),
                                     environment.timing().members().withInventory(inventory),
                                     federation,
                                     environment.clock()));
-            members.tunnels().enableRelay(control.store(), control.leadership(), relayIdentity);
+            members.tunnels()
+                    .enableRelay(control.store(), control.leadership(), ports.relayIdentity());
 
             runningMembers = Optional.of(members);
             lifecycle.add(
                     "controllers",
-                    ControllerRuntime.start(telemetry.controllerPorts(), controllers(members)));
+                    ControllerRuntime.start(
+                            telemetry.controllerPorts(), controllers(members, startedApi.get())));
             started.complete(null);
-        } catch (RuntimeException | InterruptedException e) {
+        } catch (RuntimeException | InterruptedException | ExecutionException e) {
             if (closed) {
                 started.complete(null);
             } else {
@@ -227,20 +194,40 @@ final class LeaderLoops implements AutoCloseable {
         }
     }
 
-    private List<Controller<?>> controllers(MembersRuntime members) {
+    private List<Controller<?>> controllers(MembersRuntime members, Api api) {
         ResourceStore store = control.store();
         EventSink events = telemetry.events();
         InstantSource clock = environment.clock();
         var volumes =
                 new ReplicationControllers.Ports(
-                        store, members.port(), control.epochs(), placementDriver, events, clock);
+                        store, members.port(), control.epochs(), ports.placement(), events, clock);
         List<Controller<?>> controllers = new ArrayList<>(members.controllers());
         controllers.addAll(ReplicationControllers.of(volumes, environment.timing().replication()));
         controllers.add(GlobalNameStatusController.of(clock));
         controllers.add(telemetry.controllerPorts().failures().controller(store, clock));
         controllers.add(
-                RebalanceController.of(store, control.committer(), events, rebalanceAdvice, clock));
+                RebalanceController.of(store, control.committer(), events, ports.moves(), clock));
+        controllers.addAll(
+                ApiControllers.of(
+                        store, api.router(), api.kinds(), events, clock, environment.random()));
+        controllers.add(KubeFedController.of(store, api.router(), api.kinds(), events, clock));
+        controllers.add(autoscaling(members, api));
         return controllers;
+    }
+
+    private Controller<ResourceKey> autoscaling(MembersRuntime members, Api api) {
+        Duration period = environment.timing().members().autoscalingPeriod();
+        return AutoscalingLoop.of(
+                new AutoscalingLoop.Ports(
+                        control.store(),
+                        control.leadership(),
+                        telemetry.events(),
+                        new ScaleSubresourceClient(control.store(), api.router(), api.kinds()),
+                        // The autoscalers of one period run together, and share one view.
+                        Suppliers.memoizeWithExpiration(members::workloads, period.dividedBy(10)),
+                        new ResourceMetricsReader(members::link, period.dividedBy(2))::read,
+                        environment.clock()),
+                period);
     }
 
     /**

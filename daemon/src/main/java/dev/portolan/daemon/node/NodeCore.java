@@ -6,13 +6,13 @@ import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.control.engines.ControlNode;
 import dev.portolan.control.store.QuotaEnforcer;
-import dev.portolan.daemon.telemetry.NodeTelemetry;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.scheduler.Scheduler;
 import dev.portolan.scheduler.loop.SchedulingLoopDriver;
 import dev.portolan.scheduler.loop.rebalancing.RebalancePlanner;
 import dev.portolan.scheduler.rebalance.Rebalancer;
+import dev.portolan.telemetry.NodeTelemetry;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,20 +76,17 @@ record NodeCore(
                                 lifecycle.add("plugins", new GrpcPluginClient()),
                                 clock));
         var moves = new RebalancePlanner(Rebalancer.standard(), control::state, clock);
-        LeaderLoops loops =
-                lifecycle.add(
-                        "loops",
-                        LeaderLoops.start(
-                                control,
-                                quota.limitedStore(),
-                                telemetry,
-                                placement,
-                                moves,
-                                environment,
-                                config.inventory(),
-                                new RelayIdentity(authority),
-                                leaderTimeout(control),
-                                hasStoredState));
+        var ports =
+                new LeaderLoops.Ports(
+                        control,
+                        quota.limitedStore(),
+                        telemetry,
+                        placement,
+                        moves,
+                        config.inventory(),
+                        new RelayIdentity(authority));
+        var loops = new LeaderLoops(ports, environment, leaderTimeout(control), hasStoredState);
+        lifecycle.add("loops", loops).start();
         return new NodeCore(
                 control,
                 authority,

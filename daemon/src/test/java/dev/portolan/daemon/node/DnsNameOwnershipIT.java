@@ -56,7 +56,7 @@ import java.util.stream.IntStream;
 final class DnsNameOwnershipIT {
     private static final KindRegistry KINDS = KindRegistry.federation();
     private final InMemoryStore store = new InMemoryStore();
-    private final GlobalNameValidator review = new GlobalNameValidator(store);
+    private final GlobalNameValidator review = new GlobalNameValidator(store::state);
 
     @BeforeEach
     void delegateZones() {

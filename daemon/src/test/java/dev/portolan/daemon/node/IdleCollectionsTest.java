@@ -13,11 +13,19 @@ class IdleCollectionsTest {
     void waitsLongerOnlyWhileTheHeapKeepsItsSize() {
         assertThat(
                         LongStream.of(800, 400, 400, 400, 400, 400)
-                                .mapToObj(bytes -> collections.intervalFactorAfter(true, bytes)))
+                                .mapToObj(bytes -> collections.intervalFactorAfter(true, bytes, 0)))
                 .containsExactly(1, 1, 4, 16, 16, 16);
-        assertThat(collections.intervalFactorAfter(false, 400)).isEqualTo(16);
+        assertThat(collections.intervalFactorAfter(false, 400, 0)).isEqualTo(16);
 
-        assertThat(collections.intervalFactorAfter(false, 500)).isEqualTo(1);
-        assertThat(collections.intervalFactorAfter(true, 500)).isEqualTo(1);
+        assertThat(collections.intervalFactorAfter(false, 500, 0)).isEqualTo(1);
+        assertThat(collections.intervalFactorAfter(true, 500, 0)).isEqualTo(1);
+    }
+
+    @Test
+    void marksALargeHeapLessOftenUntilItGrows() {
+        assertThat(collections.intervalFactorAfter(true, 1024L << 20, 512L << 20)).isEqualTo(4);
+        assertThat(collections.intervalFactorAfter(false, 800L << 20, 512L << 20)).isEqualTo(4);
+        assertThat(collections.intervalFactorAfter(false, 808L << 20, 512L << 20)).isEqualTo(4);
+        assertThat(collections.intervalFactorAfter(false, 1600L << 20, 512L << 20)).isEqualTo(1);
     }
 }

@@ -12,6 +12,7 @@ import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.daemon.Portolan;
 import dev.portolan.model.fixture.LoopbackPorts;
 import dev.portolan.model.resource.Document;
+import dev.portolan.telemetry.JsonLogs;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -8,6 +8,7 @@ import dev.portolan.discovery.names.GlobalNamesBuilder;
 import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.collection.PersistentSortedMap;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -60,15 +61,10 @@ public final class CatalogBuilder {
     private final Map<ClusterName, MemberCluster> members = new TreeMap<>();
     private final GlobalNamesBuilder globalNames = new GlobalNamesBuilder();
 
-    /**
-     * All objects except ServiceExports and MemberServices, retained for serialization. There are
-     * few of them.
-     */
-    private final Map<ResourceKey, StoredObject> nonServiceObjects = new TreeMap<>();
+    /** All objects except ServiceExports and MemberServices, retained for serialization. */
+    private PersistentSortedMap<ResourceKey, StoredObject> nonServiceObjects =
+            PersistentSortedMap.empty();
 
-    private List<StoredObject> nonServiceSnapshot = List.of();
-
-    private boolean globalNamesChanged;
     private Map<ClusterName, List<String>> networks = Map.of();
     private MemberRoutingView view = MemberRoutingView.NONE;
     private boolean membersChanged;
@@ -115,13 +111,12 @@ public final class CatalogBuilder {
             putReport(object);
         } else if (GlobalNamesBuilder.TYPES.contains(type)) {
             globalNames.put(object);
-            nonServiceObjects.put(key, object);
-            globalNamesChanged = true;
+            nonServiceObjects = nonServiceObjects.put(key, object);
         } else if (type.equals(ResourceType.MEMBER_CLUSTERS)) {
             MemberCluster member = MemberCluster.read(object.content());
             member.servingSince().ifPresent(this::recordServingStart);
             members.put(member.name(), member);
-            nonServiceObjects.put(key, object);
+            nonServiceObjects = nonServiceObjects.put(key, object);
             membersChanged = true;
         }
     }
@@ -135,7 +130,7 @@ public final class CatalogBuilder {
         if (isStaleElseRecord(key, revision)) {
             return;
         }
-        nonServiceObjects.remove(key);
+        nonServiceObjects = nonServiceObjects.remove(key);
         ResourceType type = key.type();
         if (type.equals(ResourceType.SERVICE_EXPORTS)) {
             services.removeExport(nameOf(key), revision);
@@ -143,7 +138,6 @@ public final class CatalogBuilder {
             removeReport(key, revision);
         } else if (GlobalNamesBuilder.TYPES.contains(type)) {
             globalNames.remove(key);
-            globalNamesChanged = true;
         } else if (type.equals(ResourceType.MEMBER_CLUSTERS)) {
             members.remove(new ClusterName(key.name()));
             membersChanged = true;
@@ -177,10 +171,6 @@ public final class CatalogBuilder {
      *     ignored from now on
      */
     public ServiceCatalog build(Revision revision, Instant now) {
-        if (globalNamesChanged || membersChanged) {
-            nonServiceSnapshot = List.copyOf(nonServiceObjects.values());
-        }
-        globalNamesChanged = false;
         if (membersChanged) {
             view = buildMemberView();
             membersChanged = false;
@@ -189,7 +179,7 @@ public final class CatalogBuilder {
         builtRevision = revision;
         pendingRevisions.clear();
         return new ServiceCatalog(
-                revision, services.build(), view, globalNames.build(), nonServiceSnapshot);
+                revision, services.build(), view, globalNames.build(), nonServiceObjects);
     }
 
     /**

@@ -13,7 +13,9 @@ import dev.portolan.discovery.service.ServiceAnswer;
 import dev.portolan.discovery.service.ServiceExporter;
 import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.collection.PersistentSortedMap;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.service.GlobalName;
@@ -42,13 +44,13 @@ public final class ServiceCatalog {
                     ServiceTable.EMPTY,
                     MemberRoutingView.NONE,
                     GlobalNames.NONE,
-                    List.of());
+                    PersistentSortedMap.empty());
 
     private final Revision revision;
     private final ServiceTable services;
     private final MemberRoutingView members;
     private final GlobalNames globalNames;
-    private final List<StoredObject> nonServiceObjects;
+    private final PersistentSortedMap<ResourceKey, StoredObject> nonServiceObjects;
 
     /**
      * A result of a reverse lookup.
@@ -68,7 +70,7 @@ public final class ServiceCatalog {
             ServiceTable services,
             MemberRoutingView members,
             GlobalNames globalNames,
-            List<StoredObject> nonServiceObjects) {
+            PersistentSortedMap<ResourceKey, StoredObject> nonServiceObjects) {
         this.revision = revision;
         this.services = services;
         this.members = members;
@@ -85,7 +87,7 @@ public final class ServiceCatalog {
     }
 
     List<StoredObject> nonServiceObjects() {
-        return nonServiceObjects;
+        return nonServiceObjects.values();
     }
 
     /** Returns the store revision that this catalog reflects. */

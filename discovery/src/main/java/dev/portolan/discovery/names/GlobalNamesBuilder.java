@@ -7,6 +7,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.service.ZoneDelegation;
 
 import java.util.Comparator;
@@ -82,6 +83,18 @@ public final class GlobalNamesBuilder {
             if (CLAIM_TYPES.contains(key.type())) {
                 replace(new Claims(key, object.created(), List.of(), Optional.of(refusal)));
             }
+        }
+    }
+
+    /** Follows a change in the store, unless it concerns another type. */
+    public void observe(WatchEvent event) {
+        if (!TYPES.contains(event.object().key().type())) {
+            return;
+        }
+        if (event.type() == WatchEvent.Type.DELETED) {
+            remove(event.object().key());
+        } else {
+            put(event.object());
         }
     }
 

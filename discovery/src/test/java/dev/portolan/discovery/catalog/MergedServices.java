@@ -10,6 +10,7 @@ import dev.portolan.discovery.service.ImportedService;
 import dev.portolan.discovery.service.ServiceExporter;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencyMatrix;
+import dev.portolan.model.collection.PersistentSortedMap;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.ServicePort;
@@ -86,7 +87,7 @@ public final class MergedServices {
                 builder.build(),
                 new MemberRoutingView(availability, networks, paths, slowStart, now),
                 GlobalNames.NONE,
-                List.of());
+                PersistentSortedMap.empty());
     }
 
     /** Returns one report for each member that exports or imports the service. */

@@ -2,7 +2,6 @@ package dev.portolan.members.connect;
 
 import dev.portolan.model.net.TlsIdentity;
 
-import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -15,8 +14,6 @@ import io.vertx.core.internal.VertxInternal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
-
-import tools.jackson.databind.json.JsonMapper;
 
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
@@ -48,7 +45,7 @@ public final class MemberClientFactory implements AutoCloseable {
 
     private static final int EVENT_LOOPS = 2;
 
-    private final KubernetesSerialization serialization = untypedSerialization();
+    private final KubernetesSerialization serialization = new DocumentSerialization();
     private final Vertx vertx;
     private final ExecutorService taskExecutor;
 
@@ -140,18 +137,6 @@ public final class MemberClientFactory implements AutoCloseable {
                 .ifPresent(basicAuth ->
                         config.withUsername(basicAuth.user()).withPassword(basicAuth.password()));
         return config;
-    }
-
-    /**
-     * Creates the JSON codec that all clients share. By default each client builds Jackson's
-     * deserializers for the whole typed model, and converts every watch event through them. Only
-     * Status needs its type, for the error that ends a watch.
-     */
-    private static KubernetesSerialization untypedSerialization() {
-        var serialization =
-                new KubernetesSerialization(new JsonMapper(), /* searchClassloaders= */ false);
-        serialization.registerKubernetesResource(Status.class);
-        return serialization;
     }
 
     @Override

@@ -14,7 +14,6 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.resource.WatchEvent;
 
 import io.fabric8.kubernetes.client.KubernetesClientException;
 
@@ -24,13 +23,11 @@ import org.slf4j.LoggerFactory;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * The connections to all member clusters. A connection is reopened when the endpoint or credentials
@@ -47,9 +44,6 @@ public final class MemberConnectionRegistry implements AutoCloseable {
     private final Map<ClusterName, StreamingClient> streamingClients = new ConcurrentHashMap<>();
 
     private final Listeners<ClusterName> changes = new Listeners<>();
-
-    /** The Secrets that the members named at the last refresh. */
-    private volatile Set<ResourceKey> secrets = Set.of();
 
     /** Creates a registry that is empty until the first {@link #refresh}. */
     public MemberConnectionRegistry(
@@ -92,39 +86,15 @@ public final class MemberConnectionRegistry implements AutoCloseable {
         KubeconfigInvalid
     }
 
-    /** Reconciles the connections with the MemberClusters and Secrets in the local store. */
-    public synchronized void refresh() {
-        Map<ClusterName, StoredObject> storedMembers = new TreeMap<>();
-        for (StoredObject object :
-                store.list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, ReadConsistency.LOCAL)
-                        .items()) {
-            ClusterName.tryParse(object.key().name())
-                    .ifPresent(name -> storedMembers.put(name, object));
+    /** Reconciles a member's connection with its MemberCluster and Secret in the local store. */
+    public synchronized void refresh(ClusterName member) {
+        Optional<StoredObject> stored = store.get(MemberCluster.key(member), ReadConsistency.LOCAL);
+        if (stored.isPresent()) {
+            reopenIfChanged(member, stored.get().content());
+        } else if (entries.containsKey(member)) {
+            close(member, entries.remove(member));
+            changes.publish(member);
         }
-        for (ClusterName member : new TreeSet<>(entries.keySet())) {
-            if (!storedMembers.containsKey(member)) {
-                close(member, entries.remove(member));
-                changes.publish(member);
-            }
-        }
-        secrets =
-                storedMembers.values().stream()
-                        .flatMap(member -> secretKey(member.content()).stream())
-                        .collect(Collectors.toSet());
-        storedMembers.forEach((name, object) -> refresh(name, object.content()));
-    }
-
-    /** Returns true if a change in the store calls for a {@link #refresh}. */
-    public boolean isAffectedBy(WatchEvent event) {
-        StoredObject object = event.object();
-        if (!object.key().type().equals(ResourceType.MEMBER_CLUSTERS)) {
-            return secrets.contains(object.key());
-        }
-        return event.type() != WatchEvent.Type.MODIFIED
-                || event.previous()
-                        .filter(before ->
-                                before.content().at("spec").equals(object.content().at("spec")))
-                        .isEmpty();
     }
 
     /** Sends a listener the name of each member whose entry is new, replaced or removed. */
@@ -132,7 +102,7 @@ public final class MemberConnectionRegistry implements AutoCloseable {
         return changes.add(listener);
     }
 
-    private void refresh(ClusterName name, Document object) {
+    private void reopenIfChanged(ClusterName name, Document object) {
         Optional<StoredObject> secret =
                 secretKey(object).flatMap(key -> store.get(key, ReadConsistency.LOCAL));
         ConnectionFingerprint fingerprint =
@@ -215,7 +185,8 @@ public final class MemberConnectionRegistry implements AutoCloseable {
         return new Unusable(Reason.CredentialsInvalid, message, fingerprint);
     }
 
-    private static Optional<ResourceKey> secretKey(Document member) {
+    /** Returns the key of the Secret that a MemberCluster names. */
+    public static Optional<ResourceKey> secretKey(Document member) {
         return member.optionalText("spec", "credentialsRef", "name")
                 .map(name ->
                         new ResourceKey(

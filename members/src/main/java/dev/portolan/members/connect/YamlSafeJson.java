@@ -1,5 +1,7 @@
 package dev.portolan.members.connect;
 
+import com.google.common.base.CharMatcher;
+
 import dev.portolan.model.resource.Document;
 
 import java.util.HexFormat;
@@ -12,6 +14,7 @@ import java.util.HexFormat;
  */
 final class YamlSafeJson {
     private static final int REPLACEMENT_CHARACTER = 0xFFFD;
+    private static final CharMatcher PLAIN = CharMatcher.inRange(' ', '~');
 
     private YamlSafeJson() {}
 
@@ -19,6 +22,9 @@ final class YamlSafeJson {
     static String of(Document document) {
         // Jackson escapes surrogate pairs when it writes bytes, but not when it writes characters.
         String json = document.node().toString();
+        if (PLAIN.matchesAllOf(json)) {
+            return json;
+        }
         StringBuilder safe = new StringBuilder(json.length());
         json.codePoints()
                 .forEach(point -> {

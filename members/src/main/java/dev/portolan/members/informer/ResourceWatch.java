@@ -1,6 +1,7 @@
 package dev.portolan.members.informer;
 
 import dev.portolan.members.connect.ApiCatalog;
+import dev.portolan.members.connect.DocumentSerialization;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.ProbeFailure;
 import dev.portolan.model.resource.Document;
@@ -107,7 +108,7 @@ public final class ResourceWatch {
                 new InformerStore(
                         type,
                         budget,
-                        object -> scope.reducer().apply(toDocument(object)),
+                        object -> scope.reducer().apply(DocumentSerialization.documentOf(object)),
                         () -> !informer.isWatching(),
                         this::changed);
         informer.removeNamespaceIndex().itemStore(store);
@@ -202,10 +203,5 @@ public final class ResourceWatch {
             Thread.startVirtualThread(informer::stop);
         }
         onChange.run();
-    }
-
-    private Document toDocument(GenericKubernetesResource object) {
-        object.getMetadata().setManagedFields(null); // most of the bytes, and unused
-        return Document.parse(connection.client().getKubernetesSerialization().asJson(object));
     }
 }

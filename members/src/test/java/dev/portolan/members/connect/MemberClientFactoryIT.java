@@ -1,12 +1,14 @@
 package dev.portolan.members.connect;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 
 import dev.portolan.model.cluster.ClusterName;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResourceList;
 import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.api.model.WatchEvent;
 
@@ -67,6 +69,14 @@ class MemberClientFactoryIT {
                                     .getObject())
                     .hasExactlyElementsOfTypes(GenericKubernetesResource.class, Status.class);
         }
+    }
+
+    @Test
+    void aResponseWithoutItemsIsNoEmptyList() {
+        assertThatThrownBy(() ->
+                        new DocumentSerialization()
+                                .unmarshal("{}", GenericKubernetesResourceList.class))
+                .hasMessageContaining("items");
     }
 
     /**

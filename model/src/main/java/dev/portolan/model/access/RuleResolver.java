@@ -9,11 +9,13 @@ import dev.portolan.model.resource.ResourceType;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -48,16 +50,21 @@ public final class RuleResolver {
     /**
      * A rule that a user holds.
      *
-     * @param source a description of the binding that grants it
+     * @param description names the binding that grants it; most checks never ask
      */
-    public record Grant(RbacRule rule, String source) {}
+    public record Grant(RbacRule rule, Supplier<String> description) {
+        public String source() {
+            return description.get();
+        }
+    }
 
     /** Returns the rules in a namespace, or at the cluster scope for {@link Namespace#NONE}. */
     public Stream<Grant> grants(UserInfo user, Namespace namespace) {
         if (user.inAdministratorsGroup()) {
             return Stream.of(
                     new Grant(
-                            RbacRule.EVERYTHING, "the group \"" + UserInfo.ADMINISTRATORS + "\""));
+                            RbacRule.EVERYTHING,
+                            () -> "the group \"" + UserInfo.ADMINISTRATORS + "\""));
         }
         List<Document> bindings =
                 new ArrayList<>(lister.apply(ResourceType.CLUSTER_ROLE_BINDINGS, Namespace.NONE));
@@ -95,14 +102,14 @@ public final class RuleResolver {
             return role.rules();
         }
         List<Document> clusterRoles = lister.apply(ResourceType.CLUSTER_ROLES, Namespace.NONE);
+        List<Map<String, String>> labels = clusterRoles.stream().map(Document::labels).toList();
         List<RbacRole> found = new ArrayList<>(List.of(role));
         Set<String> seen = new HashSet<>();
         for (int i = 0; i < found.size(); i++) {
             Optional<RbacRole.AggregationRule> aggregation = found.get(i).aggregationRule();
-            for (Document other : clusterRoles) {
-                if (aggregation.isPresent()
-                        && aggregation.get().selects(other.labels())
-                        && seen.add(other.name())) {
+            for (int j = 0; aggregation.isPresent() && j < clusterRoles.size(); j++) {
+                Document other = clusterRoles.get(j);
+                if (aggregation.get().selects(labels.get(j)) && seen.add(other.name())) {
                     found.add(RbacRole.read(other));
                 }
             }
@@ -121,15 +128,16 @@ public final class RuleResolver {
             if (subject.isEmpty() || !seenRoles.add(binding.roleRef().key(namespace))) {
                 return Stream.of();
             }
-            String source =
-                    "%s \"%s\"%s of %s \"%s\" to %s"
-                            .formatted(
-                                    object.kind(),
-                                    object.name(),
-                                    namespace.isNone() ? "" : " in \"" + namespace + "\"",
-                                    binding.roleRef().kind(),
-                                    binding.roleRef().name(),
-                                    subject.get());
+            Supplier<String> source =
+                    () ->
+                            "%s \"%s\"%s of %s \"%s\" to %s"
+                                    .formatted(
+                                            object.kind(),
+                                            object.name(),
+                                            namespace.isNone() ? "" : " in \"" + namespace + "\"",
+                                            binding.roleRef().kind(),
+                                            binding.roleRef().name(),
+                                            subject.get());
             return rulesOf(binding.roleRef().key(namespace)).orElse(List.of()).stream()
                     .map(rule -> new Grant(rule, source));
         } catch (DocumentException e) {

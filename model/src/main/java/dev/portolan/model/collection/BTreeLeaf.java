@@ -2,7 +2,6 @@ package dev.portolan.model.collection;
 
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 
 /**
@@ -25,12 +24,6 @@ final class BTreeLeaf<K extends Comparable<? super K>, V> extends BTreeNode<K, V
     @SuppressWarnings("unchecked")
     V value(int index) {
         return (V) values[index];
-    }
-
-    void forEach(BiConsumer<K, V> visitor) {
-        for (int i = 0; i < width(); i++) {
-            visitor.accept(key(i), value(i));
-        }
     }
 
     boolean hasKeyAt(int index, K key) {

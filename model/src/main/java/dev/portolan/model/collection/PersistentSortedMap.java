@@ -1,7 +1,6 @@
 package dev.portolan.model.collection;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -171,50 +170,23 @@ public final class PersistentSortedMap<K extends Comparable<? super K>, V> {
      * between them.
      */
     Set<K> changedKeys(PersistentSortedMap<K, V> other, BiPredicate<V, V> isSame) {
-        Set<BTreeNode<K, V>> ours = new HashSet<>(List.of(root));
-        Set<BTreeNode<K, V>> theirs = new HashSet<>(List.of(other.root));
-        int ourHeight = height();
-        int theirHeight = other.height();
-        for (int level = Math.max(ourHeight, theirHeight); level >= 0; level--) {
-            ours.removeIf(theirs::remove);
-            if (level > 0) {
-                ours = level <= ourHeight ? childrenOf(ours) : ours;
-                theirs = level <= theirHeight ? childrenOf(theirs) : theirs;
-            }
-        }
-        Map<K, V> unmatched = new HashMap<>();
-        ours.forEach(leaf -> ((BTreeLeaf<K, V>) leaf).forEach(unmatched::put));
         Set<K> changed = new HashSet<>();
-        for (BTreeNode<K, V> leaf : theirs) {
-            ((BTreeLeaf<K, V>) leaf)
-                    .forEach((key, value) -> {
-                        V ourValue = unmatched.remove(key);
-                        if (ourValue == null || !isSame.test(ourValue, value)) {
-                            changed.add(key);
-                        }
-                    });
-        }
-        changed.addAll(unmatched.keySet());
-        return changed;
-    }
-
-    private int height() {
-        int height = 0;
-        for (BTreeNode<K, V> node = root;
-                node instanceof BTreeBranch<K, V> branch;
-                node = branch.child(0)) {
-            height++;
-        }
-        return height;
-    }
-
-    private Set<BTreeNode<K, V>> childrenOf(Set<BTreeNode<K, V>> branches) {
-        Set<BTreeNode<K, V>> children = new HashSet<>();
-        for (BTreeNode<K, V> branch : branches) {
-            for (int i = 0; i < branch.width(); i++) {
-                children.add(((BTreeBranch<K, V>) branch).child(i));
+        var ours = new BTreeCursor<>(root);
+        var theirs = new BTreeCursor<>(other.root);
+        while (!ours.isAtEnd() || !theirs.isAtEnd()) {
+            if (!ours.tryAlignWith(theirs)) {
+                int order = ours.compareKeys(theirs);
+                if (order != 0 || !isSame.test(ours.value(), theirs.value())) {
+                    changed.add(order < 0 ? ours.key() : theirs.key());
+                }
+                if (order <= 0) {
+                    ours.advance();
+                }
+                if (order >= 0) {
+                    theirs.advance();
+                }
             }
         }
-        return children;
+        return changed;
     }
 }

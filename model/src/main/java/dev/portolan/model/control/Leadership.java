@@ -17,7 +17,7 @@ public interface Leadership {
     /** Calls {@code listener} after each change of {@link #leaderTerm()}, one call at a time. */
     void onChange(Runnable listener);
 
-    /** Returns a stub that is always the leader in {@code term}, for tests and simulations. */
+    /** Returns a stub that is always the leader in {@code term}, for work that every node does. */
     static Leadership always(Term term) {
         return new Leadership() {
             @Override

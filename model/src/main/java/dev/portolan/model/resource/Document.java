@@ -208,7 +208,7 @@ public abstract sealed class Document permits TreeDocument, PackedDocument {
      * Decodes the whole document and caches the result in a weak reference, so that the many
      * readers of one stored object share it.
      *
-     * @param reader a deterministic decoder that returns an immutable value
+     * @param reader a deterministic decoder that returns a thread-safe value
      */
     public <T> T decodeCached(Class<T> type, Function<Document, T> reader) {
         WeakReference<Object> cached = decodedCache;

@@ -1,6 +1,7 @@
 package dev.portolan.model.resource;
 
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * A change to one stored object. Events arrive in revision order, and all watchers share the same
@@ -18,5 +19,12 @@ public record WatchEvent(
         ADDED,
         MODIFIED,
         DELETED
+    }
+
+    /** Returns true if the object was added or deleted, or if a part of it differs from before. */
+    public boolean changes(Function<Document, ?> part) {
+        return type != Type.MODIFIED
+                || previous.isEmpty()
+                || !part.apply(previous.get().content()).equals(part.apply(object.content()));
     }
 }

@@ -6,24 +6,27 @@ import dev.portolan.model.override.MemberVariables;
 import dev.portolan.model.policy.OverrideRule;
 import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.ResourceKey;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Renders the manifests of one reconciliation. That takes two or three deep copies and a SHA-256,
- * so members that get the same manifest share it. Not thread-safe.
+ * Renders manifests. That takes two or three deep copies and a SHA-256, and one edit needs each
+ * member's manifest for the apply, the check for drift and the status. So a template keeps its
+ * latest manifests until the next garbage collection. Thread-safe.
  */
 public final class ManifestCache {
+    private static final int MAX_VARIANTS = 8;
+
     private final FederationUid federation;
-    private final Map<Inputs, Rendered> manifests = new HashMap<>();
+
+    private record Variants(Map<Inputs, Rendered> manifests) {}
 
     /** All that a manifest depends on, beside the object. */
     private record Inputs(
-            ResourceKey key,
+            FederationUid federation,
             Map<String, String> storageClasses,
             String gateImage,
             int replicas,
@@ -52,12 +55,17 @@ public final class ManifestCache {
         Overrides.Variant variant = desired.overrides().variantFor(member);
         var inputs =
                 new Inputs(
-                        desired.key(),
+                        federation,
                         member.spec().storageClasses(),
                         desired.isProtected() ? member.spec().volumeGateImage() : "",
                         replicas,
                         variant.rules().stream().map(OverrideRule::name).toList(),
                         variant.member());
+        Map<Inputs, Rendered> manifests =
+                desired.template()
+                        .content()
+                        .decodeCached(Variants.class, _ -> new Variants(new ConcurrentHashMap<>()))
+                        .manifests();
         Rendered cached = manifests.get(inputs);
         if (cached == null || !cached.source().equals(desired)) {
             DesiredObject overridden =
@@ -74,6 +82,9 @@ public final class ManifestCache {
                             : overridden.template().content().treeBytes()
                                     - 2 * desired.template().content().treeBytes();
             cached = new Rendered(desired, body, growth);
+            if (manifests.size() >= MAX_VARIANTS) {
+                manifests.clear();
+            }
             manifests.put(inputs, cached);
         }
         return cached;

@@ -57,6 +57,7 @@ public final class TemplateSanitizer {
     private TemplateSanitizer() {}
 
     public static Document sanitize(Document template) {
+        String apiVersion = template.apiVersion();
         return template.edit(root -> {
             root.remove("status");
             if (root.path("metadata") instanceof ObjectNode metadata) {
@@ -76,10 +77,10 @@ public final class TemplateSanitizer {
                 removeAll(metadata, "annotations", PropagationAnnotations.ALL);
                 removeAll(metadata, "annotations", Set.of(ManagedMetadata.KEEP_FOR));
             }
-            if (!template.apiVersion().contains(".")) {
+            if (!apiVersion.contains(".")) {
                 POD_SPECS.forEach(path -> DuplicateEntries.removeRedundant(root.at(path)));
             }
-            if (template.apiVersion().startsWith(ResourceType.CLUSTER_ROLES.group() + "/")
+            if (apiVersion.startsWith(ResourceType.CLUSTER_ROLES.group() + "/")
                     && root.hasNonNull("aggregationRule")) {
                 // The member aggregates its own roles.
                 root.remove("rules");

@@ -22,13 +22,8 @@ import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
-import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
-import dev.portolan.model.resource.StoreException;
-import dev.portolan.model.resource.WatchEvent;
-import dev.portolan.model.resource.WatchListener;
 import dev.portolan.propagation.apply.CopyKey;
 import dev.portolan.propagation.apply.KeptDeletions;
 import dev.portolan.propagation.apply.ManifestApplier;
@@ -47,9 +42,6 @@ import dev.portolan.propagation.report.TemplateStatusReporter;
 import dev.portolan.propagation.rollout.BlockingPodRemover;
 import dev.portolan.propagation.rollout.RolloutController;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -65,9 +57,6 @@ import java.util.function.Function;
  * and stage rollouts. {@link #close} stops the threads and waits for them.
  */
 public final class MembersRuntime implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(MembersRuntime.class);
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
-
     /** The time in which a member's watch events join one observation. */
     private static final Duration OBSERVATION_DELAY = Duration.ofMillis(20);
 
@@ -91,8 +80,7 @@ public final class MembersRuntime implements AutoCloseable {
 
     private final MemberSessions sessions = new MemberSessions();
 
-    private final LoopSignal refreshSignal = new LoopSignal();
-    private final Thread refreshing;
+    private final ControllerRuntime connecting;
     private final ControllerRuntime controllers;
 
     /** The context of the latest term, while this node leads. Guarded by this. */
@@ -116,7 +104,15 @@ public final class MembersRuntime implements AutoCloseable {
         connections = new MemberConnectionRegistry(store, clients, tunnels::proxyFor, options);
         identities = new ClusterIdentities(store);
         leadership.onChange(this::forgetEndedTerms);
-        refreshing = Thread.ofVirtual().name("members-changes").start(this::followStore);
+        connecting =
+                ControllerRuntime.start(
+                        ports.onEveryNode(),
+                        List.of(
+                                ofMembers(
+                                        "connections",
+                                        _ ->
+                                                new ConnectionReconciler(
+                                                        store, connections, deletions))));
         controllers = ControllerRuntime.start(ports, leaderControllers(limitedStore, writes));
     }
 
@@ -271,77 +267,10 @@ public final class MembersRuntime implements AutoCloseable {
         return tunnels;
     }
 
-    /**
-     * Follows the store on every node, for the connections and the deletions that a new leader must
-     * know.
-     */
-    private void followStore() {
-        try {
-            while (true) {
-                var listener = new StoreListener();
-                try (var _ = store.watch(List.of(), Namespace.NONE, store.revision(), listener)) {
-                    while (!listener.isClosed) {
-                        refresh();
-                        refreshSignal.await(options.resyncInterval());
-                    }
-                } catch (StoreException e) {
-                    LOG.warn(
-                            "event=members-not-refreshed reason={} message=\"{}\"",
-                            e.reason(),
-                            e.getMessage());
-                    Thread.sleep(options.initialBackoff());
-                }
-            }
-        } catch (InterruptedException e) {
-            LOG.debug("event=members-stopped");
-        }
-    }
-
-    private final class StoreListener implements WatchListener {
-        volatile boolean isClosed;
-
-        @Override
-        public void onEvents(List<WatchEvent> changes) {
-            for (WatchEvent event : changes) {
-                deletions.onStoreEvent(event, key -> store.get(key, ReadConsistency.LOCAL));
-                if (connections.isAffectedBy(event)) {
-                    refreshSignal.raise();
-                }
-            }
-        }
-
-        @Override
-        public void onClosed(StoreException reason) {
-            isClosed = true;
-            refreshSignal.raise();
-        }
-    }
-
-    private void refresh() {
-        try {
-            connections.refresh();
-        } catch (StoreException e) {
-            LOG.warn(
-                    "event=members-not-refreshed reason={} message=\"{}\"",
-                    e.reason(),
-                    e.getMessage());
-        } catch (RuntimeException | StackOverflowError e) {
-            LOG.error("event=members-not-refreshed", e);
-        }
-    }
-
     @Override
     public void close() {
         controllers.close();
-        refreshing.interrupt();
-        try {
-            if (!refreshing.join(CLOSE_TIMEOUT)) {
-                LOG.warn("event=members-stop-slow loop={}", refreshing.getName());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-
+        connecting.close();
         connections.close();
         clients.close();
     }

@@ -6,7 +6,6 @@ import com.google.common.collect.Table;
 
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.Placement;
-import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -67,15 +66,8 @@ final class RestingApplications {
 
     /** Of all statuses, only a member's readiness is urgent. */
     private static boolean matters(WatchEvent event) {
-        if (event.type() != WatchEvent.Type.MODIFIED || event.previous().isEmpty()) {
-            return true;
-        }
-        Document before = event.previous().get().content();
-        Document after = event.object().content();
-        return !before.at("spec").equals(after.at("spec"))
-                || !before.at("metadata").equals(after.at("metadata"))
+        return event.changes(object -> List.of(object.at("spec"), object.at("metadata")))
                 || (event.object().key().type().equals(ResourceType.MEMBER_CLUSTERS)
-                        && MemberCluster.read(before).isReady()
-                                != MemberCluster.read(after).isReady());
+                        && event.changes(member -> MemberCluster.read(member).isReady()));
     }
 }

@@ -1,8 +1,6 @@
 package dev.portolan.replication.controller;
 
-import com.google.common.collect.HashBasedTable;
-import com.google.common.collect.Table;
-
+import dev.portolan.controller.Informer;
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
@@ -62,8 +60,10 @@ final class RetainedCopyMirror implements Reconciler<ResourceKey> {
     private final Duration interval;
     private final Term term;
 
-    /** The control cluster's copies, by the key of their member. Guarded by itself. */
-    private final Table<ResourceKey, String, RetainedCopy> mirrored = HashBasedTable.create();
+    private final Informer<RetainedCopy> mirrored =
+            new Informer<>(object -> Optional.of(RetainedCopy.read(object.content())));
+    private final Informer<RetainedCopy>.Index<ResourceKey> byMember =
+            mirrored.indexBy(RetainedCopyMirror::memberOf);
 
     RetainedCopyMirror(
             ReplicationControllers.Ports ports,
@@ -86,26 +86,19 @@ final class RetainedCopyMirror implements Reconciler<ResourceKey> {
     @Override
     public void observe(WatchEvent event, Consumer<ResourceKey> enqueue) {
         if (event.object().key().type().equals(ResourceType.RETAINED_COPIES)) {
-            RetainedCopy copy = RetainedCopy.read(event.object().content());
-            ResourceKey member = MemberCluster.key(copy.status().member());
-            synchronized (mirrored) {
-                mirrored.column(copy.name()).clear();
-                if (event.type() != WatchEvent.Type.DELETED) {
-                    mirrored.put(member, copy.name(), copy);
-                }
-            }
-            enqueue.accept(member);
+            mirrored.observe(event).forEach(copy -> enqueue.accept(memberOf(copy)));
         } else if (event.type() != WatchEvent.Type.MODIFIED) {
             enqueue.accept(event.object().key());
         }
     }
 
+    private static ResourceKey memberOf(RetainedCopy copy) {
+        return MemberCluster.key(copy.status().member());
+    }
+
     @Override
     public ReconcileResult reconcile(ResourceKey key) {
-        List<RetainedCopy> known;
-        synchronized (mirrored) {
-            known = List.copyOf(mirrored.row(key).values());
-        }
+        List<RetainedCopy> known = byMember.get(key);
         Optional<MemberCluster> member = findMember(key);
         if (member.isEmpty() || member.get().lacksApi(RetainedCopy.API)) {
             known.forEach(this::forget);

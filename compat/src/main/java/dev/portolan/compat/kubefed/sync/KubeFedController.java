@@ -1,5 +1,8 @@
 package dev.portolan.compat.kubefed.sync;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+
 import dev.portolan.api.kube.http.ApiHttpHandler;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.controller.Controller;
@@ -7,7 +10,6 @@ import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.EventSink;
-import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -16,15 +18,12 @@ import dev.portolan.model.resource.WatchEvent;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -46,8 +45,8 @@ public final class KubeFedController implements Reconciler<ResourceKey> {
     private final Map<ResourceKey, Instant> settledAt = new ConcurrentHashMap<>();
 
     // Both maps are guarded by this.
-    private final Map<ResourceKey, Set<ResourceKey>> readersByInput = new HashMap<>();
-    private final Map<ResourceKey, Set<ResourceKey>> inputsByReader = new HashMap<>();
+    private final SetMultimap<ResourceKey, ResourceKey> readersByInput = HashMultimap.create();
+    private final SetMultimap<ResourceKey, ResourceKey> inputsByReader = HashMultimap.create();
 
     private KubeFedController(KubeFedReconciler reconciler, InstantSource clock) {
         this.reconciler = reconciler;
@@ -90,25 +89,15 @@ public final class KubeFedController implements Reconciler<ResourceKey> {
         List<ResourceKey> readers = readersOf(key);
         if (!readers.isEmpty()
                 && (TYPES_WITH_READ_STATUS.contains(key.type())
-                        || changes(event, object -> object.at("metadata")))) {
+                        || event.changes(object -> object.at("metadata")))) {
             readers.forEach(enqueue);
         }
         // A member's status changes with its free capacity, which concerns no federated object.
         if (!key.type().equals(ResourceType.MEMBER_CLUSTERS)
-                || changes(
-                        event,
+                || event.changes(
                         member -> List.of(member.labels(), MemberCluster.read(member).isReady()))) {
             readersOf(ResourceKey.of(key.type(), "")).forEach(enqueue);
         }
-    }
-
-    private static boolean changes(WatchEvent event, Function<Document, Object> part) {
-        return event.type() != WatchEvent.Type.MODIFIED
-                || event.previous()
-                        .map(before ->
-                                !part.apply(before.content())
-                                        .equals(part.apply(event.object().content())))
-                        .orElse(true);
     }
 
     @Override
@@ -131,23 +120,15 @@ public final class KubeFedController implements Reconciler<ResourceKey> {
     }
 
     private synchronized List<ResourceKey> readersOf(ResourceKey input) {
-        return List.copyOf(readersByInput.getOrDefault(input, Set.of()));
+        return List.copyOf(readersByInput.get(input));
     }
 
     private synchronized void addInput(ResourceKey reader, ResourceKey input) {
-        readersByInput.computeIfAbsent(input, _ -> new HashSet<>()).add(reader);
-        inputsByReader.computeIfAbsent(reader, _ -> new HashSet<>()).add(input);
+        readersByInput.put(input, reader);
+        inputsByReader.put(reader, input);
     }
 
     private synchronized void forgetInputs(ResourceKey reader) {
-        for (ResourceKey input : inputsByReader.getOrDefault(reader, Set.of())) {
-            readersByInput.computeIfPresent(
-                    input,
-                    (_, readers) -> {
-                        readers.remove(reader);
-                        return readers.isEmpty() ? null : readers;
-                    });
-        }
-        inputsByReader.remove(reader);
+        inputsByReader.removeAll(reader).forEach(input -> readersByInput.remove(input, reader));
     }
 }

@@ -70,13 +70,9 @@ public final class GlobalNameStatusController implements Reconciler<ResourceKey>
     @Override
     public synchronized void observe(WatchEvent event, Consumer<ResourceKey> enqueue) {
         ResourceKey key = event.object().key();
-        if (event.type() == WatchEvent.Type.DELETED) {
-            builder.remove(key);
-            objects.remove(key);
-        } else {
-            builder.put(event.object());
-            objects.put(key, event.object());
-        }
+        builder.observe(event);
+        objects.compute(
+                key, (_, _) -> event.type() == WatchEvent.Type.DELETED ? null : event.object());
         enqueue.accept(key);
     }
 

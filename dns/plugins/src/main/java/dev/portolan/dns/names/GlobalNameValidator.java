@@ -3,20 +3,19 @@ package dev.portolan.dns.names;
 import dev.portolan.discovery.names.GlobalNames;
 import dev.portolan.discovery.names.GlobalNamesBuilder;
 import dev.portolan.discovery.names.NameRefusal;
+import dev.portolan.model.placement.StoreState;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
-import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.service.DnsEndpoint;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Checks GlobalNames and DNSEndpoints, with which tenants claim DNS names, against this node's copy
@@ -24,14 +23,17 @@ import java.util.Map;
  * its name is already taken, or its records are malformed. Thread-safe.
  */
 public final class GlobalNameValidator {
-    private final ResourceStore store;
+    private final Supplier<? extends StoreState> states;
 
     // All guarded by this.
-    private final GlobalNamesBuilder builder = new GlobalNamesBuilder();
-    private Map<ResourceKey, Revision> revisions = Map.of();
+    private GlobalNamesBuilder builder = new GlobalNamesBuilder();
+    private Optional<Revision> followed = Optional.empty();
 
-    public GlobalNameValidator(ResourceStore store) {
-        this.store = store;
+    /**
+     * @param states supplies the latest state of this node's store
+     */
+    public GlobalNameValidator(Supplier<? extends StoreState> states) {
+        this.states = states;
     }
 
     /**
@@ -40,7 +42,6 @@ public final class GlobalNameValidator {
      * marks the other.
      *
      * @throws dev.portolan.model.resource.DocumentException if the object is unreadable
-     * @throws dev.portolan.model.resource.StoreException if the store cannot be read
      */
     public List<NameRefusal> validate(ResourceKey key, Document content) {
         List<NameRefusal> refusals = currentNames().review(key, content);
@@ -48,24 +49,21 @@ public final class GlobalNameValidator {
     }
 
     /**
-     * Lists the objects, and parses the ones that changed since the last call. A watch could miss
-     * the previous write of the same client, such as the ZoneDelegation for its name.
+     * Follows the store's history since the last call, and lists only if that has been compacted. A
+     * watch could miss the previous write of the same client, such as the ZoneDelegation for its
+     * name.
      */
     private synchronized GlobalNames currentNames() {
-        List<StoredObject> objects = new ArrayList<>();
-        GlobalNamesBuilder.TYPES.forEach(type ->
-                objects.addAll(store.list(type, Namespace.NONE, ReadConsistency.LOCAL).items()));
-        Map<ResourceKey, Revision> current = new HashMap<>();
-        for (StoredObject object : objects) {
-            current.put(object.key(), object.revision());
-            if (!object.revision().equals(revisions.get(object.key()))) {
-                builder.put(object);
-            }
+        StoreState state = states.get();
+        Optional<List<WatchEvent>> changes = followed.flatMap(state::changesAfter);
+        if (changes.isPresent()) {
+            changes.get().forEach(builder::observe);
+        } else {
+            builder = new GlobalNamesBuilder();
+            GlobalNamesBuilder.TYPES.forEach(
+                    type -> state.list(type, Namespace.NONE).forEach(builder::put));
         }
-        revisions.keySet().stream()
-                .filter(key -> !current.containsKey(key))
-                .forEach(builder::remove);
-        revisions = current;
+        followed = Optional.of(state.revision());
         return builder.build();
     }
 

@@ -1,0 +1,75 @@
+package dev.portolan.propagation.runtime;
+
+import dev.portolan.controller.Informer;
+import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
+import dev.portolan.members.connect.MemberConnectionRegistry;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.propagation.apply.KeptDeletions;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Keeps what a node needs to take the lead at once: a connection to each member, and the recent
+ * deletions.
+ */
+final class ConnectionReconciler implements Reconciler<ClusterName> {
+    private final ResourceStore store;
+    private final MemberConnectionRegistry connections;
+    private final KeptDeletions deletions;
+
+    /** The name and the Secret of each member. */
+    private final Informer<Map.Entry<String, ResourceKey>> members =
+            new Informer<>(member ->
+                    MemberConnectionRegistry.secretKey(member.content())
+                            .map(secret -> Map.entry(member.key().name(), secret)));
+
+    private final Informer<Map.Entry<String, ResourceKey>>.Index<ResourceKey> bySecret =
+            members.indexBy(Map.Entry::getValue);
+
+    ConnectionReconciler(
+            ResourceStore store, MemberConnectionRegistry connections, KeptDeletions deletions) {
+        this.store = store;
+        this.connections = connections;
+        this.deletions = deletions;
+    }
+
+    @Override
+    public boolean watchesAllTypes() {
+        return true;
+    }
+
+    /** A member may have left while the last watch had expired. */
+    @Override
+    public List<ResourceStore.Subscription> subscribe(Consumer<ClusterName> enqueue) {
+        connections.names().forEach(enqueue);
+        return List.of();
+    }
+
+    @Override
+    public void observe(WatchEvent event, Consumer<ClusterName> enqueue) {
+        deletions.onStoreEvent(event, key -> store.get(key, ReadConsistency.LOCAL));
+        ResourceKey key = event.object().key();
+        if (key.type().equals(ResourceType.SECRETS)) {
+            bySecret.get(key)
+                    .forEach(member -> ClusterName.tryParse(member.getKey()).ifPresent(enqueue));
+        } else if (key.type().equals(ResourceType.MEMBER_CLUSTERS)
+                && event.changes(member -> member.at("spec"))) {
+            members.observe(event);
+            ClusterName.tryParse(key.name()).ifPresent(enqueue);
+        }
+    }
+
+    @Override
+    public ReconcileResult reconcile(ClusterName member) {
+        connections.refresh(member);
+        return ReconcileResult.DONE;
+    }
+}

@@ -1,0 +1,85 @@
+package dev.portolan.telemetry;
+
+import dev.portolan.control.store.state.FederationState;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.rollout.Rollout;
+import dev.portolan.model.volume.ProtectedApplication;
+
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The gauges that describe the federation's objects. Each scrape derives them from one immutable
+ * state, so they cost nothing without a scraper, and a deleted object leaves no series behind.
+ * Every node serves them, so a leader change causes no gap. Thread-safe.
+ */
+final class FederationMetrics implements MultiCollector {
+    private static final Logger LOG = LoggerFactory.getLogger(FederationMetrics.class);
+
+    private final Supplier<Optional<FederationState>> currentState;
+    private final InstantSource clock;
+    private final WorkloadMetrics workloads = new WorkloadMetrics();
+
+    /** Creates the collector. It reports nothing while {@code currentState} is empty. */
+    FederationMetrics(Supplier<Optional<FederationState>> currentState, InstantSource clock) {
+        this.currentState = currentState;
+        this.clock = clock;
+    }
+
+    @Override
+    public synchronized MetricSnapshots collect() {
+        var samples = new GaugeSamples();
+        currentState
+                .get()
+                .ifPresent(state -> {
+                    forEach(
+                            state,
+                            ResourceType.MEMBER_CLUSTERS,
+                            stored ->
+                                    MemberMetrics.add(
+                                            samples, MemberCluster.read(stored.content())));
+                    forEach(state, ResourceType.PLACEMENTS, workloads.startScrape(samples));
+                    RolloutMetrics.addZeros(samples);
+                    forEach(
+                            state,
+                            ResourceType.ROLLOUTS,
+                            stored ->
+                                    RolloutMetrics.add(
+                                            samples, Rollout.read(stored.content()).status()));
+                    forEach(
+                            state,
+                            ResourceType.PROTECTED_APPLICATIONS,
+                            stored ->
+                                    RecoveryMetrics.add(
+                                            samples,
+                                            ProtectedApplication.read(stored.content()),
+                                            state,
+                                            clock.instant()));
+                });
+        return samples.toSnapshots();
+    }
+
+    /** Visits the objects of a type. An unreadable one must not fail the whole scrape. */
+    private static void forEach(
+            FederationState state, ResourceType type, Consumer<StoredObject> visitor) {
+        for (StoredObject stored : state.list(type, Namespace.NONE)) {
+            try {
+                visitor.accept(stored);
+            } catch (RuntimeException e) {
+                LOG.debug(
+                        "event=unreadable object=\"{}\" reason=\"{}\"", stored.key(), e.toString());
+            }
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package dev.portolan.telemetry;
+
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.NodeShape;
+import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.telemetry.GaugeSamples.Family;
+
+import io.prometheus.metrics.model.snapshots.Labels;
+
+/** The gauges {@code portolan_member_*}, from the status of a MemberCluster. */
+final class MemberMetrics {
+    private static final Family READY =
+            new Family(
+                    "portolan_member_ready",
+                    "1 if the control cluster can observe and change the member.");
+    private static final Family LOST =
+            new Family(
+                    "portolan_member_lost",
+                    "1 if the member shows no sign of life, which starts a failover.");
+    private static final Family SUSPENDED =
+            new Family("portolan_member_suspended", "1 if propagation to the member is suspended.");
+    private static final Family AGENT_READY =
+            new Family(
+                    "portolan_member_agent_ready", "1 if the member's agent renews its heartbeat.");
+    private static final Family UNREACHABLE_PEERS =
+            new Family(
+                    "portolan_member_unreachable_peers",
+                    "Members that do not answer this member's probes.");
+    private static final Family ALLOCATABLE =
+            new Family(
+                    "portolan_member_allocatable",
+                    "CPU cores or memory bytes of the member's ready nodes.");
+    private static final Family FREE =
+            new Family("portolan_member_free", "CPU cores or memory bytes that no pod requests.");
+
+    private MemberMetrics() {}
+
+    static void add(GaugeSamples samples, MemberCluster member) {
+        Labels labels = Labels.of("member", member.name().value());
+        samples.add(READY, labels, member.isReady());
+        samples.add(SUSPENDED, labels, member.spec().suspend());
+        samples.add(LOST, labels, member.wasEverReady() && member.lostSince().isPresent());
+        member.condition(MemberCluster.AGENT_READY)
+                .filter(condition -> !condition.reason().equals("NoAgent"))
+                .ifPresent(condition -> samples.add(AGENT_READY, labels, condition.isTrue()));
+        samples.add(UNREACHABLE_PEERS, labels, member.status().unreachable().size());
+        addResources(samples, ALLOCATABLE, labels, member.status().allocatable(), 1);
+        for (NodeShape shape : member.status().nodeShapes()) {
+            addResources(samples, FREE, labels, shape.free(), shape.count());
+        }
+    }
+
+    private static void addResources(
+            GaugeSamples samples,
+            Family family,
+            Labels labels,
+            ResourceVector amount,
+            double count) {
+        samples.add(family, labels.add("resource", "cpu"), count * amount.cpu().value() / 1000);
+        samples.add(family, labels.add("resource", "memory"), count * amount.memory().value());
+    }
+}
