@@ -120,7 +120,7 @@ public record DaemonLauncher(Path directory, String node) {
     }
 
     /**
-     * Removes what another suite's {@link #createClassArchive} left. A release has none for
+     * Removes what another suite's {@link #createClassArchive} left. A build makes none for
      * servers.
      */
     public static void deleteClassArchives() throws IOException {

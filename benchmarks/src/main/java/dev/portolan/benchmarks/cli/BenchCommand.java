@@ -14,6 +14,7 @@ import dev.portolan.benchmarks.members.AutoscalerSuite;
 import dev.portolan.benchmarks.members.DaemonMemorySuite;
 import dev.portolan.benchmarks.members.EtcdEngineSuite;
 import dev.portolan.benchmarks.members.FleetSuite;
+import dev.portolan.benchmarks.members.GrowthFloorSuite;
 import dev.portolan.benchmarks.members.GrowthSuite;
 import dev.portolan.benchmarks.members.IdleMembersSuite;
 import dev.portolan.benchmarks.members.LostMemberSuite;
@@ -67,6 +68,7 @@ public final class BenchCommand implements Callable<Integer> {
                     new ProtectedIdleSuite(),
                     new DaemonMemorySuite(),
                     new GrowthSuite(),
+                    new GrowthFloorSuite(),
                     new StartSuite(),
                     new RealMembersSuite(),
                     new VolumesSuite(),

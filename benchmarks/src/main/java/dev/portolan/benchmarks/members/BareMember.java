@@ -1,9 +1,14 @@
 package dev.portolan.benchmarks.members;
 
+import com.google.common.io.Closer;
+
 import dev.portolan.benchmarks.BenchmarkDaemon;
 import dev.portolan.benchmarks.BenchmarkPoller;
+import dev.portolan.benchmarks.BenchmarkTool;
+import dev.portolan.benchmarks.DaemonLauncher;
 import dev.portolan.benchmarks.KubeApiserverProcess;
 import dev.portolan.cli.client.ControlClient;
+import dev.portolan.control.engines.LocalEtcdCluster;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.net.Pem;
 
@@ -13,7 +18,10 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -27,6 +35,21 @@ record BareMember(String name, KubeApiserverProcess server) implements AutoClose
     private static final Pattern WRITE_COUNTER =
             Pattern.compile(
                     "^apiserver_request_total\\{.*,resource=\"deployments\".*,verb=\"(?!GET|LIST|WATCH)");
+
+    /** Starts three members on one etcd, with a daemon's keys and token. */
+    static List<BareMember> startThree(DaemonLauncher launcher, Closer closer) throws IOException {
+        var etcd =
+                LocalEtcdCluster.start(
+                        Path.of(BenchmarkTool.ETCD.executable()), 1, launcher.directory());
+        closer.register(etcd::close);
+        List<BareMember> members = new ArrayList<>();
+        for (String name : List.of("a", "b", "c")) {
+            var member = new BareMember(name, KubeApiserverProcess.start(etcd, launcher));
+            closer.register(member::close);
+            members.add(member);
+        }
+        return members;
+    }
 
     /** Returns once the daemon has the member's inventory. */
     void join(BenchmarkDaemon daemon) {

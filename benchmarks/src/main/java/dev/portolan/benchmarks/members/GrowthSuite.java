@@ -7,16 +7,13 @@ import dev.portolan.benchmarks.BenchmarkPoller;
 import dev.portolan.benchmarks.BenchmarkSuite;
 import dev.portolan.benchmarks.BenchmarkTool;
 import dev.portolan.benchmarks.DaemonLauncher;
-import dev.portolan.benchmarks.KubeApiserverProcess;
 import dev.portolan.benchmarks.ResidentMemory;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.benchmarks.ScratchDirectory;
-import dev.portolan.control.engines.LocalEtcdCluster;
 import dev.portolan.model.placement.Placement;
 
 import java.io.IOException;
 import java.net.http.HttpClient;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +28,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
@@ -39,7 +37,7 @@ import java.util.stream.IntStream;
  * each member, and each namespace has 100 Deployments.
  */
 public final class GrowthSuite implements BenchmarkSuite {
-    private static final int DEPLOYMENTS_PER_NAMESPACE = 100;
+    static final int DEPLOYMENTS_PER_NAMESPACE = 100;
     private static final int LOADING_CLIENTS = 4;
     private static final int STATUS_CHANGES_PER_SECOND = 10;
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
@@ -80,23 +78,13 @@ public final class GrowthSuite implements BenchmarkSuite {
             var launcher = new DaemonLauncher(directory.path(), "bench");
             var daemon = BenchmarkDaemon.await(launcher, launcher.startAlone(""));
             closer.register(daemon::close);
-            var etcd =
-                    LocalEtcdCluster.start(
-                            Path.of(BenchmarkTool.ETCD.executable()), 1, directory.path());
-            closer.register(etcd::close);
-            List<BareMember> members = new ArrayList<>();
-            for (String name : List.of("a", "b", "c")) {
-                var member = new BareMember(name, KubeApiserverProcess.start(etcd, launcher));
-                closer.register(member::close);
-                member.join(daemon);
-                members.add(member);
-            }
+            List<BareMember> members = BareMember.startThree(launcher, closer);
+            members.forEach(member -> member.join(daemon));
             daemon.create("/apis/portolan.dev/v1alpha1/clusterplacementpolicies", POLICY);
             new Federation(daemon, members, launcher.adminToken(), quick).measure(rows);
             rows.accept(
                     new EditorRate(Duration.ofSeconds(quick ? 1 : 3)).measure(daemon, launcher));
-            new LeaderLoss(launcher, daemon, members)
-                    .measure(Federation.collection(0) + "/web-0", rows);
+            new LeaderLoss(launcher, daemon, members).measure(collection(0) + "/web-0", rows);
         }
     }
 
@@ -109,6 +97,50 @@ public final class GrowthSuite implements BenchmarkSuite {
             daemon.create("/apis/apps/v1/namespaces/default/deployments", deployment);
             return (System.nanoTime() - startNanos) / 1e6;
         }
+    }
+
+    /** Creates a range of Deployments, and waits until each of their namespaces has arrived. */
+    static void load(BenchmarkDaemon daemon, int from, int to, IntPredicate hasArrived)
+            throws Exception {
+        List<Callable<Integer>> namespaces =
+                IntStream.range(from / DEPLOYMENTS_PER_NAMESPACE, to / DEPLOYMENTS_PER_NAMESPACE)
+                        .<Callable<Integer>>mapToObj(number -> () -> fill(daemon, number))
+                        .toList();
+        try (var clients = Executors.newFixedThreadPool(LOADING_CLIENTS)) {
+            for (Future<Integer> filled : clients.invokeAll(namespaces)) {
+                int namespace = filled.get();
+                BenchmarkPoller.untilTrue(
+                        TIMEOUT,
+                        Duration.ofSeconds(2),
+                        "the copies of team-" + namespace,
+                        () -> hasArrived.test(namespace));
+            }
+        }
+    }
+
+    private static int fill(BenchmarkDaemon daemon, int namespace) {
+        daemon.create(
+                "/api/v1/namespaces",
+                """
+                {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "team-%d"}}
+                """
+                        .formatted(namespace));
+        for (int i = 0; i < DEPLOYMENTS_PER_NAMESPACE; i++) {
+            String name = "web-" + i;
+            daemon.create(
+                    collection(namespace),
+                    PropagationLatencyBenchmark.deployment(name)
+                            .edit(root -> {
+                                root.putObject("metadata").put("name", name);
+                                root.withObject("/spec").put("replicas", 3);
+                            })
+                            .toJson());
+        }
+        return namespace;
+    }
+
+    static String collection(int namespace) {
+        return "/apis/apps/v1/namespaces/team-" + namespace + "/deployments";
     }
 
     private static final class Federation {
@@ -178,72 +210,24 @@ public final class GrowthSuite implements BenchmarkSuite {
         /** Returns the daemon's CPU time until every new Placement has been applied. */
         private Duration growTo(int size) throws Exception {
             Duration before = daemon.process().cpuTime();
-            List<Callable<Integer>> namespaces =
-                    IntStream.range(
-                                    deployments / DEPLOYMENTS_PER_NAMESPACE,
-                                    size / DEPLOYMENTS_PER_NAMESPACE)
-                            .<Callable<Integer>>mapToObj(number -> () -> fill(number))
-                            .toList();
-            try (var clients = Executors.newFixedThreadPool(LOADING_CLIENTS)) {
-                for (Future<Integer> filled : clients.invokeAll(namespaces)) {
-                    awaitApplied(filled.get());
-                }
-            }
+            load(daemon, deployments, size, this::isApplied);
             deployments = size;
             return daemon.process().cpuTime().minus(before);
         }
 
-        private int fill(int namespace) {
-            daemon.create(
-                    "/api/v1/namespaces",
-                    """
-                    {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "team-%d"}}
-                    """
-                            .formatted(namespace));
-            for (int i = 0; i < DEPLOYMENTS_PER_NAMESPACE; i++) {
-                String name = "web-" + i;
-                daemon.create(
-                        collection(namespace),
-                        PropagationLatencyBenchmark.deployment(name)
-                                .edit(root -> {
-                                    root.putObject("metadata").put("name", name);
-                                    root.withObject("/spec").put("replicas", members.size());
-                                })
-                                .toJson());
-            }
-            return namespace;
-        }
-
-        private void awaitApplied(int namespace) {
-            BenchmarkPoller.untilTrue(
-                    TIMEOUT,
-                    Duration.ofSeconds(2),
-                    "the copies of team-" + namespace,
-                    () ->
-                            daemon
-                                            .api()
-                                            .list(
-                                                    "/apis/portolan.dev/v1alpha1/namespaces/team-%d/placements"
-                                                            .formatted(namespace))
-                                            .stream()
-                                            .map(Placement::read)
-                                            .filter(placement ->
-                                                    placement.spec().clusters().size()
-                                                                    == members.size()
-                                                            && placement
-                                                                    .status()
-                                                                    .conditions()
-                                                                    .stream()
-                                                                    .anyMatch(condition ->
-                                                                            condition
-                                                                                            .type()
-                                                                                            .equals(
-                                                                                                    Placement
-                                                                                                            .APPLIED)
-                                                                                    && condition
-                                                                                            .isTrue()))
-                                            .count()
-                                    == DEPLOYMENTS_PER_NAMESPACE);
+        private boolean isApplied(int namespace) {
+            String path =
+                    "/apis/portolan.dev/v1alpha1/namespaces/team-" + namespace + "/placements";
+            return daemon.api().list(path).stream()
+                            .map(Placement::read)
+                            .filter(placement ->
+                                    placement.spec().clusters().size() == members.size())
+                            .flatMap(placement -> placement.status().conditions().stream())
+                            .filter(condition ->
+                                    condition.type().equals(Placement.APPLIED)
+                                            && condition.isTrue())
+                            .count()
+                    == DEPLOYMENTS_PER_NAMESPACE;
         }
 
         /** Waits until the heap has shrunk, which takes 15 quiet seconds. */
@@ -340,10 +324,6 @@ public final class GrowthSuite implements BenchmarkSuite {
                 }
                 return percent;
             }
-        }
-
-        private static String collection(int namespace) {
-            return "/apis/apps/v1/namespaces/team-" + namespace + "/deployments";
         }
     }
 }

@@ -34,17 +34,20 @@ final class MeasuringTenant {
             double writeP50Millis,
             double writeP99Millis,
             double placementP50Millis,
-            double placementP99Millis) {
+            double placementP99Millis,
+            double longestRoundMillis) {
         @Override
         public String toString() {
             return String.format(
                     Locale.ROOT,
-                    "%d samples; write p50 %.1f, p99 %.1f ms; placement p50 %.1f, p99 %.1f ms",
+                    "%d samples; write p50 %.1f, p99 %.1f ms; placement p50 %.1f, p99 %.1f ms;"
+                        + " longest round %.0f ms",
                     samples,
                     writeP50Millis,
                     writeP99Millis,
                     placementP50Millis,
-                    placementP99Millis);
+                    placementP99Millis,
+                    longestRoundMillis);
         }
     }
 
@@ -61,12 +64,14 @@ final class MeasuringTenant {
     PhaseLatencies measure(Duration duration) throws InterruptedException {
         List<Long> writes = new ArrayList<>();
         List<Long> placements = new ArrayList<>();
+        List<Long> rounds = new ArrayList<>();
         long startNanos = System.nanoTime();
         for (long dueNanos = startNanos;
                 System.nanoTime() - startNanos < duration.toNanos();
                 dueNanos += INTERVAL.toNanos()) {
             TimeUnit.NANOSECONDS.sleep(dueNanos - System.nanoTime());
             round++;
+            long beganNanos = System.nanoTime();
             try {
                 client.merge(TenantObject.configMap(VICTIM, "counter", Integer.toString(round)))
                         .expect(200);
@@ -75,6 +80,7 @@ final class MeasuringTenant {
                     LOG.info("event=slow-write millis={}", writes.getLast() / 1_000_000);
                 }
                 placements.add(measurePlacementNanos());
+                rounds.add(System.nanoTime() - beganNanos);
             } catch (IOException | RuntimeException e) {
                 findings.accept("a request of the other tenant failed: " + e);
             }
@@ -84,7 +90,8 @@ final class MeasuringTenant {
                 quantileMillis(writes, 0.5),
                 quantileMillis(writes, 0.99),
                 quantileMillis(placements, 0.5),
-                quantileMillis(placements, 0.99));
+                quantileMillis(placements, 0.99),
+                quantileMillis(rounds, 1));
     }
 
     private long measurePlacementNanos() throws IOException, InterruptedException {
