@@ -85,6 +85,12 @@ class TarballIT {
     }
 
     @Test
+    void theDaemonStartsFromItsAotCache() throws Exception {
+        assertThat(user.run("PORTOLAN_OPTS=-Xlog:class+load portolan daemon --help"))
+                .contains("dev.portolan.daemon.Portolan source: shared objects file");
+    }
+
+    @Test
     void kubectlCompletesThePlugin() throws Exception {
         assertThat(user.run("kubectl __complete portolan dr fa 2>/dev/null"))
                 .startsWith("failback\nfailover\n:0\n");
