@@ -1,5 +1,17 @@
 package dev.portolan.benchmarks.members;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.scheduler.loop.SchedulingLoopDriver;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.Write;
+import dev.portolan.model.resource.Json;
+import dev.portolan.scheduler.Scheduler;
+import dev.portolan.api.grpc.GrpcPluginClient;
+import dev.portolan.api.SystemObjectInitializer;
 import dev.portolan.api.ApiServer;
 import dev.portolan.api.ApiServerOptions;
 import dev.portolan.api.schema.KindCatalog;
@@ -45,19 +57,32 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 
 /**
- * The least that a daemon must do for a new Deployment: serve the request, store it in the log,
- * apply it to each member, and read the member's watch event. It makes no placement, writes no
- * status, and caches no copy. {@code bench growth-floor} runs it with the daemon's JVM options.
+ * A daemon without controllers, which shows the least cost of a new Deployment. It serves the request, stores it in the log, applies it to each member, and reads the member's watch event.
+ *
+ * <p>With samples, it also runs the scheduling loop, caches the copies, and writes a sample's status to each Placement and Deployment, once and without computing it.
  */
 final class BareRelay implements WatchListener {
-    private final Map<MemberConnection, Executor> writers = new HashMap<>();
+private final Map<MemberConnection, Executor> writers = new HashMap<>();
+private final InstantSource clock = InstantSource.system();
+private final ControlNode control; private final ResourceStore store;
 
-    /** Takes a {@link DaemonLauncher}'s directory and node, and each member's URL and CA in PEM. */
-    public static void main(String[] arguments) throws IOException {
+/** Lists of a real daemon's objects, by their type. */
+private final Document samples;
+private final boolean places;
+
+private BareRelay(DaemonLauncher launcher, Document samples) throws IOException {
+this.samples = samples; places = !samples.node().isEmpty();
+var self = new NodeAddress(new NodeName(launcher.node()), "127.0.0.1", LocalPorts.findFree(1).getFirst());
+control = ControlNode.start(ControlOptions.of("relay", self.node(), List.of(self), launcher.kubeconfig().resolveSibling("raft"), clock));
+control.awaitReady(Duration.ofMinutes(1)); store = control.store();
+new SystemObjectInitializer(store, clock, new SecureRandom()).ensureNamespaces(List.of("default")); }
+
+/** Takes a {@link DaemonLauncher}'s directory and node, the samples, and each member's URL and CA. */
+public static void main(String[] arguments) throws IOException {
         var launcher = new DaemonLauncher(Path.of(arguments[0]), arguments[1]);
         var clients = new MemberClientFactory(MembersOptions.DEFAULTS.requestTimeout());
-        var relay = new BareRelay();
-        for (int i = 2; i < arguments.length; i += 2) {
+        var relay = new BareRelay(launcher, Document.parse(arguments[2]));
+        for (int i = 3; i < arguments.length; i += 2) {
             var credentials =
                     new MemberCredentials(
                             Optional.of(arguments[i + 1]),
@@ -75,7 +100,7 @@ final class BareRelay implements WatchListener {
     private void add(MemberConnection member) {
         var _ =
                 new ObjectCache(
-                        member, member.resource(ResourceType.DEPLOYMENTS), _ -> Optional.empty());
+                        member, member.resource(ResourceType.DEPLOYMENTS), copy -> places ? Optional.of(copy.pack()) : Optional.empty());
         writers.put(
                 member,
                 Executors.newFixedThreadPool(
@@ -83,27 +108,14 @@ final class BareRelay implements WatchListener {
                         Thread.ofVirtual().factory()));
     }
 
-    private void serve(DaemonLauncher launcher) throws IOException {
-        InstantSource clock = InstantSource.system();
-        var self =
-                new NodeAddress(
-                        new NodeName(launcher.node()),
-                        "127.0.0.1",
-                        LocalPorts.findFree(1).getFirst());
-        var control =
-                ControlNode.start(
-                        ControlOptions.of(
-                                "relay",
-                                self.node(),
-                                List.of(self),
-                                launcher.kubeconfig().resolveSibling("raft"),
-                                clock));
-        control.awaitReady(Duration.ofMinutes(1));
-        ResourceStore store = control.store();
-        var _ =
-                store.watch(
-                        List.of(ResourceType.DEPLOYMENTS), Namespace.NONE, store.revision(), this);
-        var authority = CertificateAuthority.inMemory("relay", clock);
+    private void startScheduler() {
+for (ResourceType type : List.of(ResourceType.MEMBER_CLUSTERS, ResourceType.CLUSTER_PLACEMENT_POLICIES)) { for (JsonNode sample : samples.items(type.plural())) { Document object = Json.document(sample); store.write(Write.create(ResourceKey.of(type, object.name()), object)); } }
+new SchedulingLoopDriver(store, control.committer(), control.leadership(), control.events(), Scheduler.standard(), new GrpcPluginClient(), clock).start(); }
+
+private void serve(DaemonLauncher launcher) throws IOException {
+if (places) { startScheduler(); }
+var _ = store.watch(List.of(places ? ResourceType.PLACEMENTS : ResourceType.DEPLOYMENTS), Namespace.NONE, store.revision(), this);
+var authority = CertificateAuthority.inMemory("relay", clock);
         String token = launcher.adminToken();
         var options =
                 ApiServerOptions.of("relay", "127.0.0.1", 0, authority)
@@ -128,19 +140,24 @@ final class BareRelay implements WatchListener {
 
     @Override
     public void onEvents(List<WatchEvent> events) {
-        for (WatchEvent event : events) {
-            Document copy = TemplateSanitizer.sanitize(event.object().content()).pack();
-            writers.forEach((member, writer) ->
-                    writer.execute(() ->
-                            member.apply(
-                                    copy,
-                                    Optional.empty(),
-                                    new Term(1),
-                                    MemberConnection.WriteGuard.NONE)));
-        }
-    }
+        events.stream().filter(event -> event.type() == WatchEvent.Type.ADDED).forEach(event -> relay(event.object())); }
 
-    @Override
+private void relay(StoredObject added) {
+StoredObject deployment = places ? deploymentOf(added) : added;
+Document copy = TemplateSanitizer.sanitize(deployment.content()).pack();
+var remaining = new AtomicInteger(writers.size());
+writers.forEach((member, writer) -> writer.execute(() -> { member.apply(copy, Optional.empty(), new Term(1), MemberConnection.WriteGuard.NONE);
+if (remaining.decrementAndGet() == 0 && places) { store.write(List.of(withStatus(added), withStatus(deployment))); } })); }
+
+private StoredObject deploymentOf(StoredObject placement) {
+String name = Placement.read(placement.content()).spec().workload().name();
+return store.get(new ResourceKey(ResourceType.DEPLOYMENTS, placement.key().namespace(), name), ReadConsistency.LOCAL).orElseThrow(); }
+
+private Write withStatus(StoredObject object) {
+JsonNode status = samples.at(object.key().type().plural()).get(0).get("status");
+return Write.update(object.key(), object.content().edit(root -> root.set("status", status)), object.revision()); }
+
+@Override
     public void onClosed(StoreException reason) {
         throw reason;
     }

@@ -38,7 +38,7 @@ import java.util.stream.IntStream;
  */
 public final class GrowthSuite implements BenchmarkSuite {
     static final int DEPLOYMENTS_PER_NAMESPACE = 100;
-    private static final int LOADING_CLIENTS = 4;
+    private static final int MEMBERS = 3; private static final int LOADING_CLIENTS = 4;
     private static final int STATUS_CHANGES_PER_SECOND = 10;
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
@@ -79,9 +79,7 @@ public final class GrowthSuite implements BenchmarkSuite {
             var daemon = BenchmarkDaemon.await(launcher, launcher.startAlone(""));
             closer.register(daemon::close);
             List<BareMember> members = BareMember.startThree(launcher, closer);
-            members.forEach(member -> member.join(daemon));
-            daemon.create("/apis/portolan.dev/v1alpha1/clusterplacementpolicies", POLICY);
-            new Federation(daemon, members, launcher.adminToken(), quick).measure(rows);
+            federate(daemon, members);new Federation(daemon, members, launcher.adminToken(), quick).measure(rows);
             rows.accept(
                     new EditorRate(Duration.ofSeconds(quick ? 1 : 3)).measure(daemon, launcher));
             new LeaderLoss(launcher, daemon, members).measure(collection(0) + "/web-0", rows);
@@ -99,7 +97,11 @@ public final class GrowthSuite implements BenchmarkSuite {
         }
     }
 
-    /** Creates a range of Deployments, and waits until each of their namespaces has arrived. */
+    static void federate(BenchmarkDaemon daemon, List<BareMember> members) {members.forEach(member -> member.join(daemon));
+            daemon.create("/apis/portolan.dev/v1alpha1/clusterplacementpolicies", POLICY);
+            }
+
+/** Creates a range of Deployments, and waits until each of their namespaces has arrived. */
     static void load(BenchmarkDaemon daemon, int from, int to, IntPredicate hasArrived)
             throws Exception {
         List<Callable<Integer>> namespaces =
@@ -132,14 +134,29 @@ public final class GrowthSuite implements BenchmarkSuite {
                     PropagationLatencyBenchmark.deployment(name)
                             .edit(root -> {
                                 root.putObject("metadata").put("name", name);
-                                root.withObject("/spec").put("replicas", 3);
+                                root.withObject("/spec").put("replicas", MEMBERS);
                             })
                             .toJson());
         }
         return namespace;
     }
 
-    static String collection(int namespace) {
+    static boolean isApplied(BenchmarkDaemon daemon, int namespace) {
+            String path =
+                    "/apis/portolan.dev/v1alpha1/namespaces/team-" + namespace + "/placements";
+            return daemon.api().list(path).stream()
+                            .map(Placement::read)
+                            .filter(placement ->
+                                    placement.spec().clusters().size() == MEMBERS)
+                            .flatMap(placement -> placement.status().conditions().stream())
+                            .filter(condition ->
+                                    condition.type().equals(Placement.APPLIED)
+                                            && condition.isTrue())
+                            .count()
+                    == DEPLOYMENTS_PER_NAMESPACE;
+        }
+
+        static String collection(int namespace) {
         return "/apis/apps/v1/namespaces/team-" + namespace + "/deployments";
     }
 
@@ -210,24 +227,9 @@ public final class GrowthSuite implements BenchmarkSuite {
         /** Returns the daemon's CPU time until every new Placement has been applied. */
         private Duration growTo(int size) throws Exception {
             Duration before = daemon.process().cpuTime();
-            load(daemon, deployments, size, this::isApplied);
+            load(daemon, deployments, size, namespace -> isApplied(daemon, namespace));
             deployments = size;
             return daemon.process().cpuTime().minus(before);
-        }
-
-        private boolean isApplied(int namespace) {
-            String path =
-                    "/apis/portolan.dev/v1alpha1/namespaces/team-" + namespace + "/placements";
-            return daemon.api().list(path).stream()
-                            .map(Placement::read)
-                            .filter(placement ->
-                                    placement.spec().clusters().size() == members.size())
-                            .flatMap(placement -> placement.status().conditions().stream())
-                            .filter(condition ->
-                                    condition.type().equals(Placement.APPLIED)
-                                            && condition.isTrue())
-                            .count()
-                    == DEPLOYMENTS_PER_NAMESPACE;
         }
 
         /** Waits until the heap has shrunk, which takes 15 quiet seconds. */

@@ -1,5 +1,6 @@
 package dev.portolan.propagation.report;
 
+import dev.portolan.model.resource.ResourceType;
 import com.google.common.collect.Maps;
 
 import dev.portolan.controller.ReconcileResult;
@@ -71,8 +72,7 @@ public final class MemberStatusReporter implements Reconciler<ClusterName> {
                             change.members().forEach(enqueue);
                             PersistentMap.changedKeys(
                                             change.before().intents().byMember().sets(),
-                                            change.after().intents().byMember().sets())
-                                    .forEach(enqueue);
+                                            change.after().intents().byMember().sets()).stream().filter(member -> !placedTypes(change.before(), member).equals(placedTypes(change.after(), member))).forEach(enqueue);
                             if (!change.members().isEmpty()) {
                                 enqueueUnready.run();
                             }
@@ -145,9 +145,9 @@ public final class MemberStatusReporter implements Reconciler<ClusterName> {
                 member.object().content(),
                 Objects.requireNonNull(views.get(name)),
                 servingRule,
-                Set.copyOf(ResourceRanges.types(snapshot.intents().byMember().get(name))),
-                now);
-    }
+                placedTypes(snapshot, name), now); }
+
+private static Set<ResourceType> placedTypes(FederationSnapshot snapshot, ClusterName member) { return Set.copyOf(ResourceRanges.types(snapshot.intents().byMember().get(member))); }
 
     /**
      * Returns false after a conflict. A status that is too large must not stop those of the
