@@ -1,6 +1,5 @@
 /**
- * Interfaces to the control cluster: membership, leadership and the Raft term, leases, events and
- * backups.
+ * Interfaces to the control cluster: membership, leadership and the Raft term, events and backups.
  */
 @NullMarked
 package dev.portolan.model.control;

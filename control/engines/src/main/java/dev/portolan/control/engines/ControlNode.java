@@ -29,7 +29,6 @@ import dev.portolan.model.control.BackupSource;
 import dev.portolan.model.control.ControlCluster;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
-import dev.portolan.model.control.LeaseStore;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.resource.Namespace;
@@ -53,8 +52,8 @@ import java.util.function.Function;
 
 /**
  * One node of the control cluster. Runs the Raft log and the state machine, and offers the rest of
- * the daemon the object store, placement commits, volume fencing epochs and leases. Acknowledged
- * writes survive a crash of all nodes. Thread-safe.
+ * the daemon the object store, placement commits and volume fencing epochs. Acknowledged writes
+ * survive a crash of all nodes. Thread-safe.
  */
 public final class ControlNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ControlNode.class);
@@ -231,10 +230,6 @@ public final class ControlNode implements AutoCloseable {
     }
 
     public EpochStore epochs() {
-        return coordinator;
-    }
-
-    public LeaseStore leases() {
         return coordinator;
     }
 

@@ -84,7 +84,6 @@ class SingleNodeIT extends ResourceStoreContract {
                                                         configMapKey("gone"), configMapWith("1"))))
                         .singleObject();
         store().write(Write.delete(deleted.key(), deleted.revision()));
-        var lease = node().leases().acquire("writer", "me", Duration.ofMinutes(1), CLOCK.instant());
         Revision revision = store().revision();
         Optional<Term> term = awaitLeading();
 
@@ -93,7 +92,6 @@ class SingleNodeIT extends ResourceStoreContract {
         assertThat(store().revision()).isEqualTo(revision);
         assertThat(store().get(retained.key(), ReadConsistency.LINEARIZABLE)).contains(retained);
         assertThat(store().get(deleted.key(), ReadConsistency.LINEARIZABLE)).isEmpty();
-        assertThat(node().leases().find("writer")).contains(lease);
         assertThat(awaitLeading().orElseThrow()).isGreaterThan(term.orElseThrow());
         RecordingWatchListener listener = new RecordingWatchListener();
         store().watch(List.of(), Namespace.NONE, retained.revision(), listener);

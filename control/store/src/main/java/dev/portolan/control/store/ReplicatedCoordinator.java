@@ -3,7 +3,6 @@ package dev.portolan.control.store;
 import dev.portolan.control.store.state.StoreCommand;
 import dev.portolan.control.store.state.StoreResult;
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.control.LeaseStore;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.resource.ReadConsistency;
@@ -12,16 +11,14 @@ import dev.portolan.model.volume.EpochStore;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
 
-import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 
 /**
  * The operations of the replicated state machine beyond plain object writes: committing scheduling
- * decisions, granting one member the right to write a volume group under a new fencing epoch, and
- * leases. Each change is one command in the log, and each read is linearizable.
+ * decisions, and granting one member the right to write a volume group under a new fencing epoch.
+ * Each change is one command in the log, and each read is linearizable.
  */
-public final class ReplicatedCoordinator implements PlanCommitter, EpochStore, LeaseStore {
+public final class ReplicatedCoordinator implements PlanCommitter, EpochStore {
     private final ReplicatedStore store;
     private final CommandProposer proposer;
 
@@ -56,24 +53,6 @@ public final class ReplicatedCoordinator implements PlanCommitter, EpochStore, L
             case StoreResult.EpochResult epochResult -> epochResult.outcome();
             case StoreResult other -> throw unexpected(other);
         };
-    }
-
-    @Override
-    public Lease acquire(String name, String holder, Duration ttl, Instant now) {
-        return switch (proposer.propose(new StoreCommand.AcquireLease(name, holder, ttl, now))) {
-            case StoreResult.LeaseResult leaseResult -> leaseResult.lease();
-            case StoreResult other -> throw unexpected(other);
-        };
-    }
-
-    @Override
-    public void release(String name, String holder) {
-        proposer.propose(new StoreCommand.ReleaseLease(name, holder));
-    }
-
-    @Override
-    public Optional<Lease> find(String name) {
-        return store.stateAt(ReadConsistency.LINEARIZABLE).lease(name);
     }
 
     private static IllegalStateException unexpected(StoreResult result) {

@@ -1,7 +1,5 @@
 package dev.portolan.control.store.state;
 
-import dev.portolan.model.control.LeaseStore.Lease;
-
 import java.util.List;
 import java.util.Optional;
 

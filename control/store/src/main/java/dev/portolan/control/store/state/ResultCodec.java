@@ -1,7 +1,6 @@
 package dev.portolan.control.store.state;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.control.LeaseStore.Lease;
 import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.placement.PlanCommitter.CapacityShortage;
 import dev.portolan.model.placement.PlanCommitter.QuotaViolation;

@@ -1,7 +1,6 @@
 package dev.portolan.control.store.state;
 
 import dev.portolan.model.collection.PersistentSortedMap;
-import dev.portolan.model.control.LeaseStore.Lease;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;

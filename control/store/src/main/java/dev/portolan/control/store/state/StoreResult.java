@@ -1,6 +1,5 @@
 package dev.portolan.control.store.state;
 
-import dev.portolan.model.control.LeaseStore;
 import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.resource.WriteOutcome;
 import dev.portolan.model.volume.EpochStore;
@@ -20,7 +19,7 @@ public sealed interface StoreResult {
      * The result of {@link StoreCommand.AcquireLease}: the current lease, which may belong to
      * another holder.
      */
-    record LeaseResult(LeaseStore.Lease lease) implements StoreResult {}
+    record LeaseResult(Lease lease) implements StoreResult {}
 
     /** The result of a command that returns no value. */
     record Done() implements StoreResult {}
