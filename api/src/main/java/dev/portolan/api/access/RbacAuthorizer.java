@@ -64,7 +64,7 @@ public final class RbacAuthorizer {
      * @param reason the reason that the write needs the permission, for the error message
      * @throws ApiException 403 if the permission is missing
      */
-    void require(
+    public void require(
             UserIdentity caller,
             AccessRequest.Resource attempt,
             ResourceKey objectKey,
@@ -110,26 +110,16 @@ public final class RbacAuthorizer {
 
     private static ApiException forbidden(UserIdentity caller, AccessRequest accessRequest) {
         String denial = "User \"" + caller.user() + "\" cannot " + accessRequest;
+        if (!(accessRequest instanceof AccessRequest.Resource object)) {
+            return new ApiException(403, "Forbidden", "forbidden: " + denial);
+        }
+        String plural = object.resource().split("/", 2)[0];
+        String subject =
+                new ResourceType(object.group(), plural)
+                        + (object.name().isEmpty() ? "" : " \"" + object.name() + "\"");
         return new ApiException(
-                switch (accessRequest) {
-                    case AccessRequest.NonResource path ->
-                            new FailureStatus(403, "Forbidden", "forbidden: " + denial);
-                    case AccessRequest.Resource object -> {
-                        String plural = object.resource().split("/", 2)[0];
-                        ResourceType type = new ResourceType(object.group(), plural);
-                        yield new FailureStatus(
-                                        403,
-                                        "Forbidden",
-                                        type
-                                                + (object.name().isEmpty()
-                                                        ? ""
-                                                        : " \"" + object.name() + "\"")
-                                                + " is forbidden: "
-                                                + denial)
-                                .withSubject(
-                                        new FailureStatus.Subject(
-                                                object.group(), plural, object.name()));
-                    }
-                });
+                new FailureStatus(403, "Forbidden", subject + " is forbidden: " + denial)
+                        .withSubject(
+                                new FailureStatus.Subject(object.group(), plural, object.name())));
     }
 }

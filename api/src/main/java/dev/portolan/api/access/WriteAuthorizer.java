@@ -125,25 +125,16 @@ public final class WriteAuthorizer {
 
     private void checkSystemTypeAndNamespace(UserIdentity caller, ResourceKey key) {
         if (SYSTEM_OWNED_TYPES.contains(key.type())) {
-            rbacAuthorizer.require(
-                    caller,
-                    AccessRequest.Resource.EVERYTHING,
-                    key,
-                    "only Portolan and cluster administrators write this kind");
+            requireClusterAdmin(
+                    caller, key, "only Portolan and cluster administrators write this kind");
         }
         if (VolumeGroup.isLeaseKey(key)) {
-            rbacAuthorizer.require(
-                    caller,
-                    AccessRequest.Resource.EVERYTHING,
-                    key,
-                    "this name is reserved for the fencing of protected volumes");
+            requireClusterAdmin(
+                    caller, key, "this name is reserved for the fencing of protected volumes");
         }
         if (RolloutSnapshot.isKey(key)) {
-            rbacAuthorizer.require(
-                    caller,
-                    AccessRequest.Resource.EVERYTHING,
-                    key,
-                    "this name is reserved for the versions of staged rollouts");
+            requireClusterAdmin(
+                    caller, key, "this name is reserved for the versions of staged rollouts");
         }
         Namespace namespace =
                 key.type().equals(ResourceType.NAMESPACES)
@@ -162,11 +153,8 @@ public final class WriteAuthorizer {
         if ((write.type().equals(ResourceType.PROTECTED_APPLICATIONS)
                         || write.type().equals(ResourceType.RECOVERY_OPERATIONS))
                 && write.changes("status")) {
-            rbacAuthorizer.require(
-                    write.caller(),
-                    AccessRequest.Resource.EVERYTHING,
-                    write.key(),
-                    "its status decides where the workload runs");
+            requireClusterAdmin(
+                    write.caller(), write.key(), "its status decides where the workload runs");
         }
     }
 
@@ -251,20 +239,7 @@ public final class WriteAuthorizer {
                 operation
                         .optionalText("spec", "target")
                         .map(List::of)
-                        .orElseGet(() ->
-                                objectLister
-                                        .list(ResourceType.PROTECTED_APPLICATIONS, namespace)
-                                        .stream()
-                                        .filter(application ->
-                                                application
-                                                        .name()
-                                                        .equals(
-                                                                operation.text(
-                                                                        "spec", "application")))
-                                        .flatMap(application ->
-                                                application.items("status", "replicas").stream())
-                                        .map(replica -> replica.path("member").asText())
-                                        .toList());
+                        .orElseGet(() -> replicaMembers(operation));
         for (String target : targets) {
             require(
                     write,
@@ -280,6 +255,16 @@ public final class WriteAuthorizer {
                                 RecoveryOperation.ATTEST_VERB,
                                 new ResourceKey(ResourceType.MEMBER_CLUSTERS, namespace, member),
                                 "a false spec.attestStopped lets two members write at once"));
+    }
+
+    private List<String> replicaMembers(Document operation) {
+        String name = operation.text("spec", "application");
+        return objectLister
+                .find(ResourceType.PROTECTED_APPLICATIONS, operation.namespace(), name)
+                .stream()
+                .flatMap(application -> application.items("status", "replicas").stream())
+                .map(replica -> replica.path("member").asText())
+                .toList();
     }
 
     private static Set<String> leaseNames(ProtectedApplication application) {
@@ -358,10 +343,10 @@ public final class WriteAuthorizer {
 
     private void require(ObjectWrite write, String verb, ResourceKey object, String reason) {
         rbacAuthorizer.require(
-                write.caller(),
-                AccessRequest.Resource.of(verb, object.type(), object.namespace())
-                        .withName(object.name()),
-                write.key(),
-                reason);
+                write.caller(), AccessRequest.Resource.of(verb, object), write.key(), reason);
+    }
+
+    private void requireClusterAdmin(UserIdentity caller, ResourceKey key, String reason) {
+        rbacAuthorizer.require(caller, AccessRequest.Resource.EVERYTHING, key, reason);
     }
 }

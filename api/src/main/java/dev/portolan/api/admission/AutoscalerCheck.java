@@ -1,9 +1,9 @@
 package dev.portolan.api.admission;
 
-import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.autoscale.Autoscaler;
 import dev.portolan.model.autoscale.ScaleTarget;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.ResourceType;
@@ -26,20 +26,15 @@ public final class AutoscalerCheck implements AdmissionCheck {
         }
         Optional<Document> rival = rival(input);
         if (rival.isPresent()) {
-            return Review.denied(
-                    StatusCause.forbidden(
-                            "spec.scaleTargetRef",
-                            "%s %s already targets %s; change or delete it"
-                                    .formatted(
-                                            rival.get().kind(),
-                                            rival.get().name(),
-                                            ScaleTarget.of(input.object()))));
+            return Review.forbidden(
+                    "spec.scaleTargetRef",
+                    "%s %s already targets %s; change or delete it"
+                            .formatted(
+                                    rival.get().kind(),
+                                    rival.get().name(),
+                                    ScaleTarget.of(input.object())));
         }
-        boolean keepsSpec =
-                input.oldObject()
-                        .filter(old -> old.at("spec").equals(input.object().at("spec")))
-                        .isPresent();
-        return isAutoscaler && !keepsSpec ? reviewSpec(input.object()) : Review.ALLOWED;
+        return isAutoscaler && !input.keeps("spec") ? reviewSpec(input.object()) : Review.ALLOWED;
     }
 
     private static Optional<Document> rival(Input input) {
@@ -48,10 +43,8 @@ public final class AutoscalerCheck implements AdmissionCheck {
         if (input.oldObject().filter(hasTarget).isPresent()) {
             return Optional.empty();
         }
-        return input.objectLister().list(input.kind().type(), input.object().namespace()).stream()
-                .filter(other ->
-                        !other.name().equals(input.object().name())
-                                && !other.has("metadata", "deletionTimestamp"))
+        return input.siblings()
+                .filter(other -> !ObjectFields.isTerminating(other))
                 .filter(hasTarget)
                 .findFirst();
     }
@@ -71,7 +64,7 @@ public final class AutoscalerCheck implements AdmissionCheck {
                                             + "=true"))
                     : Review.ALLOWED;
         } catch (DocumentException e) {
-            return Review.denied(StatusCause.invalid(e.field(), e.problem()));
+            return Review.invalid(e.field(), e.problem());
         }
     }
 }

@@ -1,9 +1,7 @@
 package dev.portolan.api.admission;
 
-import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 
 /**
@@ -18,25 +16,19 @@ final class CrdMemoryLimit implements AdmissionCheck {
 
     @Override
     public Review review(Input input) {
-        if (!input.hasType(ResourceType.CUSTOM_RESOURCE_DEFINITIONS)
-                || input.oldObject()
-                        .filter(old -> old.at("spec").equals(input.object().at("spec")))
-                        .isPresent()) {
+        if (!input.hasType(ResourceType.CUSTOM_RESOURCE_DEFINITIONS) || input.keeps("spec")) {
             return Review.ALLOWED;
         }
         long growth =
                 bytesOf(input.object()) - input.oldObject().map(CrdMemoryLimit::bytesOf).orElse(0L);
         long used =
-                input.objectLister().list(input.kind().type(), Namespace.NONE).stream()
-                        .mapToLong(CrdMemoryLimit::bytesOf)
-                        .sum();
+                input.all(input.kind().type()).stream().mapToLong(CrdMemoryLimit::bytesOf).sum();
         return growth <= 0 || used + growth <= MAX_MEBIBYTES << 20
                 ? Review.ALLOWED
-                : Review.denied(
-                        StatusCause.forbidden(
-                                "spec.versions",
-                                "all definitions together may take %d MiB when parsed; delete unused ones"
-                                        .formatted(MAX_MEBIBYTES)));
+                : Review.forbidden(
+                        "spec.versions",
+                        "all definitions together may take %d MiB when parsed; delete unused ones"
+                                .formatted(MAX_MEBIBYTES));
     }
 
     private static long bytesOf(Document definition) {

@@ -1,9 +1,9 @@
 package dev.portolan.api.admission;
 
-import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.autoscale.ScalingSchedule;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementPlugin;
 import dev.portolan.model.policy.PlacementPolicy;
@@ -67,12 +67,10 @@ final class ModelDecodingCheck implements AdmissionCheck {
             decoder.accept(input.object());
             return Review.ALLOWED;
         } catch (DocumentException e) {
-            return Review.denied(
-                    StatusCause.invalid(e.field().isEmpty() ? "spec" : e.field(), e.problem()));
+            return Review.invalid(e.field().isEmpty() ? "spec" : e.field(), e.problem());
         } catch (IllegalArgumentException e) {
             // Invalid spec and status fields throw DocumentException, so this is about the name.
-            return Review.denied(
-                    StatusCause.invalid("metadata.name", String.valueOf(e.getMessage())));
+            return Review.invalid("metadata.name", String.valueOf(e.getMessage()));
         }
     }
 
@@ -81,11 +79,8 @@ final class ModelDecodingCheck implements AdmissionCheck {
      * be removable even from an object that the model rejects.
      */
     private static boolean isBeingFinalized(Input input) {
-        return input.oldObject()
-                .filter(old ->
-                        old.has("metadata", "deletionTimestamp")
-                                && old.at("spec").equals(input.object().at("spec"))
-                                && old.at("status").equals(input.object().at("status")))
-                .isPresent();
+        return input.oldObject().filter(ObjectFields::isTerminating).isPresent()
+                && input.keeps("spec")
+                && input.keeps("status");
     }
 }

@@ -1,6 +1,5 @@
 package dev.portolan.api.admission;
 
-import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.resource.ResourceType;
 
@@ -30,22 +29,18 @@ final class ObjectCountLimit implements AdmissionCheck {
     public Review review(Input input) {
         ResourceType type = input.kind().type();
         Integer max = MAX_PER_NAMESPACE.get(type);
-        if (max == null
-                || input.oldObject().isPresent()
-                || input.objectLister().list(type, input.object().namespace()).size() < max) {
+        if (max == null || input.oldObject().isPresent() || input.inNamespace(type).size() < max) {
             return Review.ALLOWED;
         }
         if (!input.kind().namespaced()) {
-            return Review.denied(
-                    StatusCause.forbidden(
-                            "metadata.name",
-                            "a cluster holds at most %d %s; delete one first"
-                                    .formatted(max, type.plural())));
+            return Review.forbidden(
+                    "metadata.name",
+                    "a cluster holds at most %d %s; delete one first"
+                            .formatted(max, type.plural()));
         }
-        return Review.denied(
-                StatusCause.forbidden(
-                        "metadata.namespace",
-                        "a namespace holds at most %d %s; delete one or use another namespace"
-                                .formatted(max, type.plural())));
+        return Review.forbidden(
+                "metadata.namespace",
+                "a namespace holds at most %d %s; delete one or use another namespace"
+                        .formatted(max, type.plural()));
     }
 }

@@ -10,7 +10,6 @@ import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.policy.ResourceSelector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
-import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 
 import java.util.ArrayList;
@@ -96,7 +95,7 @@ final class PolicyTargetWarnings implements AdmissionCheck {
                         .flatMap(names -> names);
         Set<ClusterName> unknown = referenced.collect(Collectors.toCollection(TreeSet::new));
         if (!unknown.isEmpty()) {
-            input.objectLister().list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE).stream()
+            input.all(ResourceType.MEMBER_CLUSTERS).stream()
                     .map(Document::name)
                     .forEach(member -> unknown.removeIf(name -> name.value().equals(member)));
         }

@@ -1,6 +1,5 @@
 package dev.portolan.api.admission;
 
-import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.policy.StartAfter;
@@ -32,15 +31,14 @@ final class PropagationAnnotationCheck implements AdmissionCheck {
             if (newValue(input, allowed.getKey())
                     .filter(value -> !allowed.getValue().contains(value))
                     .isPresent()) {
-                return Review.denied(
-                        StatusCause.invalid(
-                                "metadata.annotations[" + allowed.getKey() + "]",
-                                "must be " + String.join(" or ", allowed.getValue())));
+                return Review.invalid(
+                        "metadata.annotations[" + allowed.getKey() + "]",
+                        "must be " + String.join(" or ", allowed.getValue()));
             }
         }
         return newValue(input, PropagationAnnotations.START_AFTER)
                 .flatMap(_ -> startOrderProblem(input))
-                .map(problem -> Review.denied(StatusCause.invalid(StartAfter.FIELD, problem)))
+                .map(problem -> Review.invalid(StartAfter.FIELD, problem))
                 .orElse(Review.ALLOWED);
     }
 

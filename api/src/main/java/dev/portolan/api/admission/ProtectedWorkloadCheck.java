@@ -3,8 +3,8 @@ package dev.portolan.api.admission;
 import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.autoscale.ScaleTarget;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.CsiAddons;
@@ -113,9 +113,7 @@ final class ProtectedWorkloadCheck implements AdmissionCheck {
 
     @Override
     public Review review(Input input) {
-        if (input.oldObject()
-                .filter(old -> old.at("spec").equals(input.object().at("spec")))
-                .isPresent()) {
+        if (input.keeps("spec")) {
             return Review.ALLOWED;
         }
         Stream<StatusCause> causes = Stream.empty();
@@ -126,13 +124,13 @@ final class ProtectedWorkloadCheck implements AdmissionCheck {
         } else if (input.hasType(ResourceType.AUTOSCALERS)) {
             causes = reviewAutoscaler(input);
         } else if (input.hasType(ResourceType.PROTECTED_APPLICATIONS)
-                && (changes(input, "workload") || changes(input, "policyRef"))) {
+                && (!input.keeps("spec", "workload") || !input.keeps("spec", "policyRef"))) {
             causes =
                     whenScaledConflicts(
                             input, read(input.object()), Protection::isMirrored, "spec.workload");
         } else if (input.hasType(ResourceType.REPLICATION_POLICIES)
                 && input.object().has("spec", "csiAddons")
-                && changes(input, "csiAddons")) {
+                && !input.keeps("spec", "csiAddons")) {
             // An application that has a primary keeps its engine.
             causes =
                     whenScaledConflicts(
@@ -189,7 +187,7 @@ final class ProtectedWorkloadCheck implements AdmissionCheck {
         ScaleTarget target = ScaleTarget.of(input.object());
         int max = input.object().at("spec", "maxReplicas").asInt();
         boolean grows =
-                changes(input, "scaleTargetRef")
+                !input.keeps("spec", "scaleTargetRef")
                         || input.oldObject()
                                 .filter(old -> old.at("spec", "maxReplicas").asInt() >= max)
                                 .isEmpty();
@@ -217,30 +215,20 @@ final class ProtectedWorkloadCheck implements AdmissionCheck {
                                                 + found.workload().name())));
     }
 
-    private static boolean changes(Input input, String field) {
-        return input.oldObject()
-                .filter(old -> old.at("spec", field).equals(input.object().at("spec", field)))
-                .isEmpty();
-    }
-
     private static Optional<Protection> stored(Input input, ProtectedApplication application) {
         ProtectedApplication.Target target = application.spec().workload();
         ResourceType type =
                 target.kind().equals("Deployment")
                         ? ResourceType.DEPLOYMENTS
                         : ResourceType.STATEFUL_SETS;
-        return input.objectLister().list(type, application.namespace()).stream()
-                .filter(workload -> workload.name().equals(target.name()))
-                .findFirst()
+        return input.objectLister()
+                .find(type, application.namespace(), target.name())
                 .map(workload -> new Protection(application, workload, input.objectLister()));
     }
 
     private static Stream<ProtectedApplication> applicationsOf(
             Input input, String kind, String name) {
-        return input
-                .objectLister()
-                .list(ResourceType.PROTECTED_APPLICATIONS, input.object().namespace())
-                .stream()
+        return input.inNamespace(ResourceType.PROTECTED_APPLICATIONS).stream()
                 .filter(object ->
                         object.text("spec", "workload", "name").equals(name)
                                 && object.text("spec", "workload", "kind").equals(kind))
@@ -248,19 +236,12 @@ final class ProtectedWorkloadCheck implements AdmissionCheck {
     }
 
     private static Stream<ProtectedApplication> applications(Input input) {
-        return input
-                .objectLister()
-                .list(ResourceType.PROTECTED_APPLICATIONS, Namespace.NONE)
-                .stream()
+        return input.all(ResourceType.PROTECTED_APPLICATIONS).stream()
                 .flatMap(ProtectedWorkloadCheck::read);
     }
 
     /** Skips an invalid application, which {@link ModelDecodingCheck} reports. */
     private static Stream<ProtectedApplication> read(Document object) {
-        try {
-            return Stream.of(ProtectedApplication.read(object));
-        } catch (DocumentException e) {
-            return Stream.empty();
-        }
+        return ObjectFields.tryRead(object, ProtectedApplication::read).stream();
     }
 }

@@ -44,9 +44,7 @@ final class QuotaGrowthCheck implements AdmissionCheck {
         if (!podsChanged && !mayBeCustom(input)) {
             return Review.ALLOWED;
         }
-        List<Document> quotas =
-                input.objectLister()
-                        .list(ResourceType.PLACEMENT_QUOTAS, input.object().namespace());
+        List<Document> quotas = input.inNamespace(ResourceType.PLACEMENT_QUOTAS);
         if (quotas.isEmpty()) {
             return Review.ALLOWED;
         }
@@ -82,28 +80,23 @@ final class QuotaGrowthCheck implements AdmissionCheck {
         try {
             newRequest = request.apply(input.object());
         } catch (DocumentException e) {
-            return Review.denied(
-                    StatusCause.invalid(
-                            field,
-                            "cannot be counted against the namespace's quotas: " + e.getMessage()));
+            return Review.invalid(
+                    field, "cannot be counted against the namespace's quotas: " + e.getMessage());
         }
         try {
             return hasRequest(input.oldObject().orElseThrow(), request, newRequest)
                     ? Review.ALLOWED
                     : new Review(quotaViolations(input, quotas, field, newRequest), List.of());
         } catch (ArithmeticException e) {
-            return Review.denied(
-                    StatusCause.invalid(
-                            field,
-                            "the requests are too large to count against the namespace's quotas"));
+            return Review.invalid(
+                    field, "the requests are too large to count against the namespace's quotas");
         } catch (DocumentException | IllegalArgumentException e) {
-            return Review.denied(
-                    StatusCause.forbidden(
-                            field,
-                            "the namespace's quotas cannot be checked until an administrator"
-                                    + " repairs an unreadable PlacementQuota, Placement or"
-                                    + " MemberCluster: "
-                                    + e.getMessage()));
+            return Review.forbidden(
+                    field,
+                    "the namespace's quotas cannot be checked until an administrator"
+                            + " repairs an unreadable PlacementQuota, Placement or"
+                            + " MemberCluster: "
+                            + e.getMessage());
         }
     }
 
@@ -118,12 +111,8 @@ final class QuotaGrowthCheck implements AdmissionCheck {
 
     private static Optional<WorkloadInterpreter> interpreter(Input input) {
         String name = ResourceInterpreter.key(input.kind().type()).name();
-        return input
-                .objectLister()
-                .list(ResourceType.RESOURCE_INTERPRETERS, Namespace.NONE)
-                .stream()
-                .filter(interpreter -> interpreter.name().equals(name))
-                .findFirst()
+        return input.objectLister()
+                .find(ResourceType.RESOURCE_INTERPRETERS, Namespace.NONE, name)
                 .map(interpreter ->
                         WorkloadInterpreter.of(
                                 ResourceInterpreter.read(interpreter), MissingNode.getInstance()));
@@ -142,8 +131,7 @@ final class QuotaGrowthCheck implements AdmissionCheck {
     private static List<StatusCause> quotaViolations(
             Input input, List<Document> quotas, String field, ResourceVector newRequest) {
         var growth = new QuotaGrowth();
-        for (Document document :
-                input.objectLister().list(ResourceType.PLACEMENTS, input.object().namespace())) {
+        for (Document document : input.inNamespace(ResourceType.PLACEMENTS)) {
             Placement placement = Placement.read(document);
             if (belongsTo(placement, input.object())) {
                 growth.addChanged(placement, share -> share.request().orElse(newRequest));
@@ -152,9 +140,7 @@ final class QuotaGrowthCheck implements AdmissionCheck {
             }
         }
         List<MemberCluster> members =
-                input.objectLister().list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE).stream()
-                        .map(MemberCluster::read)
-                        .toList();
+                input.all(ResourceType.MEMBER_CLUSTERS).stream().map(MemberCluster::read).toList();
         return growth.violations(quotas, members).stream()
                 .map(violation -> StatusCause.forbidden(field, violation))
                 .toList();

@@ -2,9 +2,7 @@ package dev.portolan.api.admission;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.validation.AdmissionCheck;
-import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.ProtectedApplication;
@@ -23,18 +21,14 @@ final class RecoveryCheck implements AdmissionCheck {
     @Override
     public Review review(Input input) {
         if (input.hasType(ResourceType.RECOVERY_OPERATIONS)
-                && input.oldObject()
-                        .filter(old -> !old.at("spec").equals(input.object().at("spec")))
-                        .isPresent()) {
-            return Review.denied(
-                    StatusCause.forbidden(
-                            "spec", "field is immutable; create another RecoveryOperation"));
+                && input.oldObject().isPresent()
+                && !input.keeps("spec")) {
+            return Review.forbidden("spec", "field is immutable; create another RecoveryOperation");
         }
         if (input.hasType(ResourceType.PROTECTED_APPLICATIONS) && namesUnfenceableKind(input)) {
-            return Review.denied(
-                    StatusCause.invalid(
-                            "spec.workload",
-                            "this kind cannot be protected; name a StatefulSet or a Deployment"));
+            return Review.invalid(
+                    "spec.workload",
+                    "this kind cannot be protected; name a StatefulSet or a Deployment");
         }
         return input.hasType(ResourceType.PROTECTED_APPLICATIONS)
                         && input.object().has("spec", "dependsOn")
@@ -48,31 +42,22 @@ final class RecoveryCheck implements AdmissionCheck {
         return !(ResourceType.groupOf(workload.path("apiVersion").asText()).equals("apps")
                         && Set.of("StatefulSet", "Deployment")
                                 .contains(workload.path("kind").asText()))
-                && input.oldObject()
-                        .filter(old -> old.at("spec", "workload").equals(workload))
-                        .isEmpty();
+                && !input.keeps("spec", "workload");
     }
 
     private static Review reviewDependencies(Input input) {
-        Document object = input.object();
-        Stream<Document> others =
-                input
-                        .objectLister()
-                        .list(ResourceType.PROTECTED_APPLICATIONS, object.namespace())
-                        .stream()
-                        .filter(other -> !other.name().equals(object.name()));
+
         try {
             var _ =
                     RecoveryOrder.waves(
-                            Stream.concat(others, Stream.of(object))
+                            Stream.concat(input.siblings(), Stream.of(input.object()))
                                     .map(ProtectedApplication::read)
                                     .toList());
             return Review.ALLOWED;
         } catch (DocumentException e) {
             return Review.ALLOWED; // ModelDecodingCheck reports an unreadable application.
         } catch (IllegalArgumentException e) {
-            return Review.denied(
-                    StatusCause.invalid("spec.dependsOn", String.valueOf(e.getMessage())));
+            return Review.invalid("spec.dependsOn", String.valueOf(e.getMessage()));
         }
     }
 }

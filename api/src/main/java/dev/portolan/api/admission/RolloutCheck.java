@@ -1,13 +1,11 @@
 package dev.portolan.api.admission;
 
-import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.policy.ExpressionCostException;
 import dev.portolan.model.policy.RolloutRule;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
-import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.rollout.Rollout;
 
@@ -40,14 +38,13 @@ final class RolloutCheck implements AdmissionCheck {
             // ModelDecodingCheck denies the write and reports the problem.
             return Review.ALLOWED;
         } catch (ExpressionCostException e) {
-            return denied("spec.rollout.waves", String.valueOf(e.getMessage()));
+            return Review.invalid("spec.rollout.waves", String.valueOf(e.getMessage()));
         }
     }
 
     /** A wave that the policy already had is left alone, so that the policy stays editable. */
     private static Review reviewWaves(RolloutRule rule, Input input) {
-        List<Document> members =
-                input.objectLister().list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE);
+        List<Document> members = input.all(ResourceType.MEMBER_CLUSTERS);
         Set<String> populated =
                 members.stream()
                         .map(member -> rule.waveOf(MemberCluster.read(member)).name())
@@ -60,7 +57,7 @@ final class RolloutCheck implements AdmissionCheck {
         for (int i = 0; i < rule.waves().size() && !members.isEmpty(); i++) {
             RolloutRule.Wave wave = rule.waves().get(i);
             if (!populated.contains(wave.name()) && !before.contains(wave)) {
-                return denied(
+                return Review.invalid(
                         "spec.rollout.waves[" + i + "].clusters",
                         "wave "
                                 + wave.name()
@@ -80,20 +77,16 @@ final class RolloutCheck implements AdmissionCheck {
                 && (status.phase() != Rollout.Phase.Progressing
                         || approval.get().version() != status.targetVersion()
                         || !approval.get().wave().equals(status.currentWave()))) {
-            return denied(
+            return Review.invalid(
                     "spec.approval",
                     "must name the target version and the current wave, but " + status.message());
         }
         if (requests.retry() != Rollout.NO_VERSION
                 && requests.retry() != stored.spec().retry()
                 && (!status.phase().isFailure() || requests.retry() != status.targetVersion())) {
-            return denied(
+            return Review.invalid(
                     "spec.retry", "must name the version that has failed, but " + status.message());
         }
         return Review.ALLOWED;
-    }
-
-    private static Review denied(String field, String problem) {
-        return Review.denied(StatusCause.invalid(field, problem));
     }
 }

@@ -1,6 +1,5 @@
 package dev.portolan.api.admission;
 
-import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
@@ -31,21 +30,16 @@ final class VolumeLeaseConflictCheck implements AdmissionCheck {
         input.oldObject().stream()
                 .flatMap(VolumeLeaseConflictCheck::leaseKeys)
                 .forEach(newLeases::remove);
-        return input
-                .objectLister()
-                .list(ResourceType.PROTECTED_APPLICATIONS, input.object().namespace())
-                .stream()
-                .filter(other -> !other.name().equals(input.object().name()))
+        return input.siblings()
                 .flatMap(VolumeLeaseConflictCheck::leaseKeys)
                 .filter(newLeases::contains)
                 .findFirst()
                 .map(lease ->
-                        Review.denied(
-                                StatusCause.invalid(
-                                        "metadata.name",
-                                        "another application uses the Lease "
-                                                + lease.name()
-                                                + "; rename this application or its group")))
+                        Review.invalid(
+                                "metadata.name",
+                                "another application uses the Lease "
+                                        + lease.name()
+                                        + "; rename this application or its group"))
                 .orElse(Review.ALLOWED);
     }
 

@@ -5,7 +5,6 @@ import dev.portolan.api.listener.HttpsListener;
 import dev.portolan.api.listener.ServingEndpoint;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiRequest;
-import dev.portolan.api.protocol.FailureStatus;
 
 import io.vertx.core.Vertx;
 
@@ -118,11 +117,10 @@ public final class ConsoleServer implements AutoCloseable {
     private static ApiRequest requireAllowed(ApiRequest request) {
         if (!ALLOWED.matcher(request.method() + " " + request.path()).matches()) {
             throw new ApiException(
-                    new FailureStatus(
-                            403,
-                            "Forbidden",
-                            "the console's port serves only the reads of the console; use the port"
-                                    + " of the Kubernetes API"));
+                    403,
+                    "Forbidden",
+                    "the console's port serves only the reads of the console; use the port"
+                            + " of the Kubernetes API");
         }
         return request;
     }

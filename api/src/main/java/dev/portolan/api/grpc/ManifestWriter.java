@@ -89,9 +89,7 @@ final class ManifestWriter {
      * including its existence.
      */
     void authorize(UserIdentity caller, String verb, ResourceKey key) {
-        authorize(
-                caller,
-                AccessRequest.Resource.of(verb, key.type(), key.namespace()).withName(key.name()));
+        authorize(caller, AccessRequest.Resource.of(verb, key));
     }
 
     /** Executes and audits a Kubernetes API request, and returns the response body. */

@@ -17,42 +17,36 @@ public final class ApiErrors {
     private ApiErrors() {}
 
     public static ApiException badRequest(String message) {
-        return new ApiException(new FailureStatus(400, "BadRequest", message));
+        return new ApiException(400, "BadRequest", message);
     }
 
     public static ApiException tooLarge(String message) {
-        return new ApiException(new FailureStatus(413, "RequestEntityTooLarge", message));
+        return new ApiException(413, "RequestEntityTooLarge", message);
     }
 
     public static ApiException unauthorized() {
-        return new ApiException(new FailureStatus(401, "Unauthorized", "Unauthorized"));
+        return new ApiException(401, "Unauthorized", "Unauthorized");
     }
 
     public static ApiException pathNotFound() {
         return new ApiException(
-                new FailureStatus(
-                        404, "NotFound", "the server could not find the requested resource"));
+                404, "NotFound", "the server could not find the requested resource");
     }
 
     public static ApiException notFound(ResourceKey key) {
-        return new ApiException(
-                new FailureStatus(404, "NotFound", describe(key) + " not found")
-                        .withSubject(subject(key)));
+        return about(key, 404, "NotFound", describe(key) + " not found");
     }
 
     public static ApiException alreadyExists(ResourceKey key) {
-        return new ApiException(
-                new FailureStatus(409, "AlreadyExists", describe(key) + " already exists")
-                        .withSubject(subject(key)));
+        return about(key, 409, "AlreadyExists", describe(key) + " already exists");
     }
 
     public static ApiException conflict(ResourceKey key, String detail) {
-        return new ApiException(
-                new FailureStatus(
-                                409,
-                                "Conflict",
-                                "Operation cannot be fulfilled on " + describe(key) + ": " + detail)
-                        .withSubject(subject(key)));
+        return about(
+                key,
+                409,
+                "Conflict",
+                "Operation cannot be fulfilled on " + describe(key) + ": " + detail);
     }
 
     /** Returns the 409 error for an optimistic concurrency conflict. */
@@ -64,9 +58,7 @@ public final class ApiErrors {
     }
 
     public static ApiException forbidden(ResourceKey key, String detail) {
-        return new ApiException(
-                new FailureStatus(403, "Forbidden", describe(key) + " is forbidden: " + detail)
-                        .withSubject(subject(key)));
+        return about(key, 403, "Forbidden", describe(key) + " is forbidden: " + detail);
     }
 
     /** Returns the 422 error for an object that fails validation. */
@@ -90,28 +82,23 @@ public final class ApiErrors {
 
     public static ApiException methodNotAllowed() {
         return new ApiException(
-                new FailureStatus(
-                        405,
-                        "MethodNotAllowed",
-                        "the server does not allow this method on the requested resource"));
+                405,
+                "MethodNotAllowed",
+                "the server does not allow this method on the requested resource");
     }
 
     public static ApiException notAcceptable(String offered) {
         return new ApiException(
-                new FailureStatus(
-                        406,
-                        "NotAcceptable",
-                        "only the following media types are accepted: " + offered));
+                406, "NotAcceptable", "only the following media types are accepted: " + offered);
     }
 
     public static ApiException unsupportedMediaType(String accepted) {
         return new ApiException(
-                new FailureStatus(
-                        415,
-                        "UnsupportedMediaType",
-                        "the body of the request was in an unknown format - accepted media types"
-                                + " include: "
-                                + accepted));
+                415,
+                "UnsupportedMediaType",
+                "the body of the request was in an unknown format - accepted media types"
+                        + " include: "
+                        + accepted);
     }
 
     public static FailureStatus expired(String detail) {
@@ -148,8 +135,10 @@ public final class ApiErrors {
         };
     }
 
-    private static FailureStatus.Subject subject(ResourceKey key) {
-        return new FailureStatus.Subject(key.type().group(), key.type().plural(), key.name());
+    private static ApiException about(ResourceKey key, int code, String reason, String message) {
+        var subject =
+                new FailureStatus.Subject(key.type().group(), key.type().plural(), key.name());
+        return new ApiException(new FailureStatus(code, reason, message).withSubject(subject));
     }
 
     private static String describe(ResourceKey key) {

@@ -9,6 +9,10 @@ public final class ApiException extends RuntimeException {
         this.status = status;
     }
 
+    public ApiException(int code, String reason, String message) {
+        this(new FailureStatus(code, reason, message));
+    }
+
     public FailureStatus status() {
         return status;
     }

@@ -8,6 +8,7 @@ import dev.portolan.model.resource.ResourceType;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A validating admission check on an object that is about to be stored. Implementations are pure:
@@ -33,6 +34,27 @@ public interface AdmissionCheck {
         public boolean hasType(ResourceType type) {
             return kind.type().equals(type);
         }
+
+        /** Returns true for an update that leaves the value at a path as it is. */
+        public boolean keeps(String... path) {
+            return oldObject.filter(old -> old.at(path).equals(object.at(path))).isPresent();
+        }
+
+        /** Returns the stored objects of a type in the namespace of the object. */
+        public List<Document> inNamespace(ResourceType type) {
+            return objectLister.list(type, object.namespace());
+        }
+
+        /** Returns the stored objects of a type in all namespaces. */
+        public List<Document> all(ResourceType type) {
+            return objectLister.list(type, Namespace.NONE);
+        }
+
+        /** Returns the other stored objects of the same type and namespace. */
+        public Stream<Document> siblings() {
+            return inNamespace(kind.type()).stream()
+                    .filter(other -> !other.name().equals(object.name()));
+        }
     }
 
     /** Read access to the objects in this node's local copy of the store. */
@@ -43,6 +65,12 @@ public interface AdmissionCheck {
          * Namespace#NONE}.
          */
         List<Document> list(ResourceType type, Namespace namespace);
+
+        default Optional<Document> find(ResourceType type, Namespace namespace, String name) {
+            return list(type, namespace).stream()
+                    .filter(object -> object.name().equals(name))
+                    .findFirst();
+        }
     }
 
     /**
@@ -61,6 +89,14 @@ public interface AdmissionCheck {
 
         public static Review denied(StatusCause cause) {
             return new Review(List.of(cause), List.of());
+        }
+
+        public static Review invalid(String field, String message) {
+            return denied(StatusCause.invalid(field, message));
+        }
+
+        public static Review forbidden(String field, String message) {
+            return denied(StatusCause.forbidden(field, message));
         }
 
         public static Review allowedWithWarnings(List<String> warnings) {

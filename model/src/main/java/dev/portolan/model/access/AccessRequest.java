@@ -1,6 +1,7 @@
 package dev.portolan.model.access;
 
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
 /**
@@ -33,6 +34,11 @@ public sealed interface AccessRequest {
         /** Returns a copy that targets a single object. */
         public Resource withName(String objectName) {
             return new Resource(verb, group, resource, namespace, objectName);
+        }
+
+        /** Returns the request to use a verb on one object. */
+        public static Resource of(String verb, ResourceKey key) {
+            return of(verb, key.type(), key.namespace()).withName(key.name());
         }
 
         @Override

@@ -63,25 +63,20 @@ public record ScalingSchedule(ScaleTarget target, ZoneId timeZone, List<Rule> ru
      * For a workload, it is the one that occurred last; in a tie, the one that is listed last.
      */
     public List<Occurrence> activeAt(Instant now) {
-        Stream<Occurrence> occurrences =
-                rules.stream()
-                        .flatMap(rule ->
-                                rule
-                                        .schedule()
-                                        .latest(
-                                                now,
-                                                target.isAutoscaler()
-                                                        ? rule.duration()
-                                                        : CronSchedule.LONGEST_GAP,
-                                                timeZone)
-                                        .map(time -> new Occurrence(rule, time))
-                                        .stream());
+        Stream<Occurrence> occurrences = rules.stream().flatMap(rule -> latest(rule, now).stream());
         return target.isAutoscaler()
                 ? occurrences.toList()
                 : occurrences
                         .reduce((best, next) -> next.time().isBefore(best.time()) ? best : next)
                         .stream()
                         .toList();
+    }
+
+    private Optional<Occurrence> latest(Rule rule, Instant now) {
+        Duration within = target.isAutoscaler() ? rule.duration() : CronSchedule.LONGEST_GAP;
+        return rule.schedule()
+                .latest(now, within, timeZone)
+                .map(time -> new Occurrence(rule, time));
     }
 
     /** Returns the next time at which a rule occurs. */

@@ -1,7 +1,5 @@
 package dev.portolan.model.cluster;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -27,7 +25,7 @@ public record Taint(String key, String value, Effect effect) {
         if (key.isEmpty()) {
             throw new IllegalArgumentException("a taint needs a key");
         }
-        value = orEmpty(value);
+        value = value == null ? "" : value;
         if (effect == null) {
             throw new IllegalArgumentException(
                     "taint " + key + " needs an effect: NoSchedule or NoExecute");
@@ -42,9 +40,5 @@ public record Taint(String key, String value, Effect effect) {
     /** Returns the taint in kubectl's notation, {@code key=value:effect}. */
     public String display() {
         return key + (value.isEmpty() ? "" : "=" + value) + ":" + effect;
-    }
-
-    private static String orEmpty(@Nullable String text) {
-        return text == null ? "" : text;
     }
 }

@@ -3,10 +3,13 @@ package dev.portolan.model.object;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
 
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 
 /** Typed readers for standard fields of Kubernetes objects. An absent field reads as empty. */
 public final class ObjectFields {
@@ -41,5 +44,14 @@ public final class ObjectFields {
         Map<String, String> values = new LinkedHashMap<>();
         object.forEachEntry((key, value) -> values.put(key, value.asText()));
         return values;
+    }
+
+    /** Decodes an object, or returns empty if the reader throws a {@link DocumentException}. */
+    public static <T> Optional<T> tryRead(Document object, Function<Document, T> reader) {
+        try {
+            return Optional.of(reader.apply(object));
+        } catch (DocumentException e) {
+            return Optional.empty();
+        }
     }
 }

@@ -11,6 +11,8 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.workload.WorkloadRef;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
@@ -149,6 +151,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
      * @param retainedVolumes for each cluster that holds the volumes of more replicas than it is
      *     assigned now, the number of replicas with volumes
      */
+    @RecordBuilder
     public record Status(
             List<Condition> conditions,
             int unplaced,
@@ -160,7 +163,8 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             List<ClusterReplicas> nominated,
             int preempted,
             List<PluginResponse> opinions,
-            List<ClusterReplicas> retainedVolumes) {
+            List<ClusterReplicas> retainedVolumes)
+            implements PlacementStatusBuilder.With {
         public static final Status EMPTY =
                 new Status(List.of(), 0, "", List.of(), Map.of(), List.of(), List.of());
         public static final int MAX_HISTORY_ENTRIES = 10;
@@ -197,22 +201,6 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
                     0,
                     List.of(),
                     List.of());
-        }
-
-        /** Returns a copy with the verdicts replaced. */
-        public Status withVerdicts(List<PlacementVerdict> allVerdicts) {
-            return new Status(
-                    conditions,
-                    unplaced,
-                    reason,
-                    allVerdicts,
-                    refusals,
-                    clusters,
-                    history,
-                    nominated,
-                    preempted,
-                    opinions,
-                    retainedVolumes);
         }
     }
 

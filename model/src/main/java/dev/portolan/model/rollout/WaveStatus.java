@@ -1,5 +1,7 @@
 package dev.portolan.model.rollout;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +14,7 @@ import java.util.Optional;
  * @param healthyAt the start of the soak time
  * @param finishedAt the time at which it passed or failed
  */
+@RecordBuilder
 public record WaveStatus(
         String name,
         State state,
@@ -19,7 +22,8 @@ public record WaveStatus(
         String approvedBy,
         Optional<Instant> startedAt,
         Optional<Instant> healthyAt,
-        Optional<Instant> finishedAt) {
+        Optional<Instant> finishedAt)
+        implements WaveStatusBuilder.With {
 
     /** The state of a wave. */
     public enum State {
@@ -56,11 +60,6 @@ public record WaveStatus(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
-    }
-
-    public WaveStatus withMembers(List<MemberProgress> newMembers) {
-        return new WaveStatus(
-                name, state, newMembers, approvedBy, startedAt, healthyAt, finishedAt);
     }
 
     public WaveStatus withApprover(String user) {

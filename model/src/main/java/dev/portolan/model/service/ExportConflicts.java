@@ -53,12 +53,8 @@ public final class ExportConflicts {
          */
         public static Optional<Instant> earliestExportTime(
                 Optional<Instant> federationExportTime, Optional<Instant> memberExportTime) {
-            if (federationExportTime.isEmpty() || memberExportTime.isEmpty()) {
-                return federationExportTime.isEmpty() ? memberExportTime : federationExportTime;
-            }
-            return federationExportTime.get().isAfter(memberExportTime.get())
-                    ? memberExportTime
-                    : federationExportTime;
+            return Stream.concat(federationExportTime.stream(), memberExportTime.stream())
+                    .min(Comparator.naturalOrder());
         }
 
         public ClusterName cluster() {

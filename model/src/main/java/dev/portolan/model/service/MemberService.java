@@ -112,17 +112,8 @@ public record MemberService(Namespace namespace, Spec spec) {
                     false);
         }
 
-        @Override
-        public Spec withServingSince(Optional<Instant> since) {
-            return with(since, drained);
-        }
-
         public Spec asDrained() {
-            return with(servingSince, /* isDrained= */ true);
-        }
-
-        private Spec with(Optional<Instant> since, boolean isDrained) {
-            return with().servingSince(since).drained(isDrained).build();
+            return withDrained(true);
         }
 
         /**

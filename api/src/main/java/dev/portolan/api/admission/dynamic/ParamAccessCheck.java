@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.api.admission.match.AdmissionContext;
 import dev.portolan.api.admission.match.AdmissionRequest;
 import dev.portolan.api.admission.policy.AdmissionPolicy;
-import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.resource.Document;
@@ -74,14 +73,11 @@ final class ParamAccessCheck {
             AdmissionContext context,
             AccessRequest.Resource read,
             String field) {
-        if (!context.authorizer().allows(request.caller(), read)) {
-            throw ApiErrors.forbidden(
-                    request.key(),
-                    field
-                            + " lets the policy read objects, but User \""
-                            + request.caller().user()
-                            + "\" cannot "
-                            + read);
-        }
+        context.authorizer()
+                .require(
+                        request.caller(),
+                        read,
+                        request.key(),
+                        field + " lets the policy read objects");
     }
 }

@@ -10,6 +10,7 @@ import dev.portolan.api.schema.KindLookup;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.schema.VersionConversion;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
@@ -59,19 +60,15 @@ public record AdmissionContext(ResourceStore store, KindLookup kinds, RbacAuthor
      */
     private StoredObject namespace(Namespace namespace) {
         ResourceKey key = ResourceKey.of(ResourceType.NAMESPACES, namespace.name());
-        return find(key)
-                .orElseGet(() ->
-                        new StoredObject(
-                                key,
-                                Revision.ZERO,
-                                Revision.ZERO,
-                                Document.empty()
-                                        .edit(root ->
-                                                root.putObject("metadata")
-                                                        .put("name", namespace.name())
-                                                        .putObject("labels")
-                                                        .put(
-                                                                "kubernetes.io/metadata.name",
-                                                                namespace.name()))));
+        return find(key).orElseGet(() -> placeholder(key));
+    }
+
+    private static StoredObject placeholder(ResourceKey key) {
+        ObjectNode root = Json.mapper().createObjectNode();
+        root.putObject("metadata")
+                .put("name", key.name())
+                .putObject("labels")
+                .put("kubernetes.io/metadata.name", key.name());
+        return StoredObject.derived(key, Revision.ZERO, Document.wrap(root));
     }
 }

@@ -69,19 +69,17 @@ public final class PolicyEnforcement {
      */
     public void enforce(List<AdmissionPolicy> policies, List<PolicyBinding> bindings) {
         for (AdmissionPolicy policy : policies) {
-            policy.matcher()
-                    .match(request, context)
-                    .ifPresent(matched ->
-                            bindings.stream()
-                                    .filter(binding ->
-                                            binding.policyName().equals(policy.name())
-                                                    && binding.matcher()
-                                                            .match(request, context)
-                                                            .isPresent())
-                                    .forEach(binding ->
-                                            observer.policyEvaluated(
-                                                    policy.name(),
-                                                    new BindingRun(policy, binding).run(matched))));
+            Optional<MatchedRequest> matched = policy.matcher().match(request, context);
+            if (matched.isEmpty()) {
+                continue;
+            }
+            for (PolicyBinding binding : bindings) {
+                if (binding.policyName().equals(policy.name())
+                        && binding.matcher().match(request, context).isPresent()) {
+                    observer.policyEvaluated(
+                            policy.name(), new BindingRun(policy, binding).run(matched.get()));
+                }
+            }
         }
         annotations.forEach((key, values) -> AuditAnnotations.add(key, String.join(", ", values)));
         if (denial.isPresent()) {

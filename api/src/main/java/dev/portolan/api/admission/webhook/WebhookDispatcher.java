@@ -12,7 +12,6 @@ import dev.portolan.api.admission.match.MatchedRequest;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.AuditAnnotations;
-import dev.portolan.api.protocol.FailureStatus;
 import dev.portolan.api.protocol.ResponseWarnings;
 import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.model.cel.CelBudget;
@@ -140,14 +139,13 @@ public final class WebhookDispatcher {
     private static void requireTimeLeft(long deadlineNanos, Webhook next) {
         if (System.nanoTime() - deadlineNanos > 0) {
             throw new ApiException(
-                    new FailureStatus(
-                            504,
-                            "Timeout",
-                            "Timeout: the mutating webhooks before \""
-                                    + next.name()
-                                    + "\" took more than "
-                                    + MAX_MUTATION_TIME.toSeconds()
-                                    + " s"));
+                    504,
+                    "Timeout",
+                    "Timeout: the mutating webhooks before \""
+                            + next.name()
+                            + "\" took more than "
+                            + MAX_MUTATION_TIME.toSeconds()
+                            + " s");
         }
     }
 

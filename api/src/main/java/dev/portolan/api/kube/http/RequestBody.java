@@ -4,7 +4,6 @@ import dev.portolan.api.flow.RequestPermit;
 import dev.portolan.api.flow.ThrottledException;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
-import dev.portolan.api.protocol.FailureStatus;
 
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
@@ -68,12 +67,9 @@ final class RequestBody {
         } catch (TimeoutException e) {
             var timedOut =
                     new ApiException(
-                            new FailureStatus(
-                                    408,
-                                    "Timeout",
-                                    "the body did not arrive within "
-                                            + timeout.toSeconds()
-                                            + " s"));
+                            408,
+                            "Timeout",
+                            "the body did not arrive within " + timeout.toSeconds() + " s");
             fail(timedOut);
             throw timedOut;
         }

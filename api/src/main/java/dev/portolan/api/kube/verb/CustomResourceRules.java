@@ -11,7 +11,6 @@ import dev.portolan.api.crd.CrdValidator;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiResponse;
-import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.schema.AppliedVersion;
 import dev.portolan.api.schema.SchemaDefaults;
 import dev.portolan.api.schema.SchemaValidator;
@@ -175,8 +174,7 @@ final class CustomResourceRules {
                     ObjectValidator.validate(applied.schema(), object.node(), before, errors);
             return new AdmissionCheck.Review(errors.causes(), warnings);
         } catch (WorkBudget.ExceededException e) {
-            return AdmissionCheck.Review.denied(
-                    StatusCause.forbidden("<nil>", String.valueOf(e.getMessage())));
+            return AdmissionCheck.Review.forbidden("<nil>", String.valueOf(e.getMessage()));
         }
     }
 

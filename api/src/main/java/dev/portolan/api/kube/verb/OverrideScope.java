@@ -5,11 +5,11 @@ import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.ExpressionCostException;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -104,13 +104,7 @@ final class OverrideScope {
     /** Skips the objects that the loops skip too, and report. */
     private static <T> List<T> readable(Stream<Document> documents, Function<Document, T> reader) {
         return documents
-                .flatMap(document -> {
-                    try {
-                        return Stream.of(reader.apply(document));
-                    } catch (DocumentException e) {
-                        return Stream.empty();
-                    }
-                })
+                .flatMap(document -> ObjectFields.tryRead(document, reader).stream())
                 .toList();
     }
 }

@@ -1,6 +1,7 @@
 package dev.portolan.api.kube.verb;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The warnings for a deletion that reaches the volumes of a ProtectedApplication. They never deny
@@ -74,14 +74,9 @@ final class ProtectedDataWarnings {
     }
 
     private <T> List<T> list(ResourceType type, Function<Document, T> reader) {
+        // An unreadable object must not block the deletion.
         return store.list(type, Namespace.NONE, ReadConsistency.LOCAL).items().stream()
-                .<T>flatMap(stored -> {
-                    try {
-                        return Stream.of(reader.apply(stored.content()));
-                    } catch (DocumentException e) {
-                        return Stream.empty(); // An unreadable object must not block the deletion.
-                    }
-                })
+                .flatMap(stored -> ObjectFields.tryRead(stored.content(), reader).stream())
                 .toList();
     }
 

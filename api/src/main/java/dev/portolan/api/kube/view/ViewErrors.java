@@ -2,7 +2,6 @@ package dev.portolan.api.kube.view;
 
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
-import dev.portolan.api.protocol.FailureStatus;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.resource.ResourceKey;
@@ -21,18 +20,17 @@ final class ViewErrors {
     }
 
     static ApiException unavailable(String message) {
-        return new ApiException(new FailureStatus(503, "ServiceUnavailable", message));
+        return new ApiException(503, "ServiceUnavailable", message);
     }
 
     static ApiException readOnly(String subject) {
         return new ApiException(
-                new FailureStatus(
-                        405,
-                        "MethodNotAllowed",
-                        "the control cluster shows "
-                                + subject
-                                + " of the members read-only; use the member's own API server, or"
-                                + " change the template if there is one"));
+                405,
+                "MethodNotAllowed",
+                "the control cluster shows "
+                        + subject
+                        + " of the members read-only; use the member's own API server, or"
+                        + " change the template if there is one");
     }
 
     static ApiException ambiguous(ResourceKey key, List<ViewEntry> candidates) {

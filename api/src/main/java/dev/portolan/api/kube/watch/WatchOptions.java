@@ -3,7 +3,6 @@ package dev.portolan.api.kube.watch;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiRequest;
-import dev.portolan.api.protocol.FailureStatus;
 import dev.portolan.api.query.ListSelector;
 import dev.portolan.api.query.ResourceVersionOptions;
 import dev.portolan.api.schema.ServedKind;
@@ -45,10 +44,7 @@ record WatchOptions(
         if (sendInitialEvents
                 && !request.parameter("resourceVersionMatch").orElse("").equals("NotOlderThan")) {
             throw new ApiException(
-                    new FailureStatus(
-                            422,
-                            "Invalid",
-                            "sendInitialEvents needs resourceVersionMatch=NotOlderThan"));
+                    422, "Invalid", "sendInitialEvents needs resourceVersionMatch=NotOlderThan");
         }
         Optional<Revision> startAfter =
                 sendInitialEvents
