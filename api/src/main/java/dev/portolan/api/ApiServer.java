@@ -127,14 +127,7 @@ public final class ApiServer implements AutoCloseable {
                         options.controllerFailure());
         AuditLog audit = options.endpoint().security().audit();
         ApiHttpHandler httpHandler =
-                new ApiHttpHandler(
-                        vertx,
-                        options.name(),
-                        api::handle,
-                        options.endpoint().security().authenticator(),
-                        audit,
-                        options.endpoint().flowControl(),
-                        options.endpoint().tracer());
+                new ApiHttpHandler(vertx, options.name(), api::handle, options.endpoint());
         HttpsListener listener =
                 HttpsListener.open(
                         vertx,

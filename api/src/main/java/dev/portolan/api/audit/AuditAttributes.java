@@ -56,18 +56,7 @@ record AuditAttributes(String verb, String path, Optional<RequestPath.Resource> 
                 resource.isCollection() && method.equals("get")
                         ? nameFromFieldSelector(resource, query)
                         : resource.name();
-        return new AuditAttributes(
-                verb,
-                path,
-                Optional.of(
-                        new RequestPath.Resource(
-                                resource.group(),
-                                resource.version(),
-                                resource.namespace(),
-                                resource.plural(),
-                                name,
-                                resource.subresource(),
-                                resource.legacyWatch())));
+        return new AuditAttributes(verb, path, Optional.of(resource.withName(name)));
     }
 
     private static String nameFromFieldSelector(

@@ -74,16 +74,18 @@ public final class ConsoleServer implements AutoCloseable {
     public static ConsoleServer start(
             Vertx vertx, ServingEndpoint endpoint, ApiHttpHandler.Router api) {
         ApiHttpHandler files =
-                handler(
+                new ApiHttpHandler(
                         vertx,
-                        endpoint,
-                        (request, _) -> ConsoleFiles.serve(request.method(), request.path()));
+                        "console",
+                        (request, _) -> ConsoleFiles.serve(request.method(), request.path()),
+                        endpoint);
         ApiHttpHandler reads =
-                handler(
+                new ApiHttpHandler(
                         vertx,
-                        endpoint,
+                        "console",
                         (request, impersonated) ->
-                                api.handle(requireAllowed(request), impersonated));
+                                api.handle(requireAllowed(request), impersonated),
+                        endpoint);
         HttpsListener listener =
                 HttpsListener.open(
                         vertx,
@@ -100,18 +102,6 @@ public final class ConsoleServer implements AutoCloseable {
                         });
         LOG.info("event=console-started url={}", listener.url());
         return new ConsoleServer(listener);
-    }
-
-    private static ApiHttpHandler handler(
-            Vertx vertx, ServingEndpoint endpoint, ApiHttpHandler.Router router) {
-        return new ApiHttpHandler(
-                vertx,
-                "console",
-                router,
-                endpoint.security().authenticator(),
-                endpoint.security().audit(),
-                endpoint.flowControl(),
-                endpoint.tracer());
     }
 
     private static ApiRequest requireAllowed(ApiRequest request) {

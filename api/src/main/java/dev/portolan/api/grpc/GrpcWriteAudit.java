@@ -32,13 +32,13 @@ record GrpcWriteAudit(
 
     /** Executes a write, and logs it for the current call unless it is a dry run. */
     static ApiResponse.Buffered executeAndLog(
-            ResourceRequest resourceRequest, Supplier<ApiResponse.Buffered> write) {
+            ResourceRequest request, Supplier<ApiResponse.Buffered> write) {
         RequestAudit audit =
-                CURRENT.isBound() && !resourceRequest.isDryRun()
-                        ? CURRENT.get().begin(resourceRequest)
+                CURRENT.isBound() && !request.isDryRun()
+                        ? CURRENT.get().begin(request)
                         : RequestAudit.NONE;
         try {
-            audit.recordRequestBody(resourceRequest.request());
+            audit.recordRequestBody(request.request());
             ApiResponse.Buffered response = AuditAnnotations.sendTo(audit::addAnnotation, write);
             audit.completed(response);
             return response;
@@ -50,23 +50,21 @@ record GrpcWriteAudit(
         }
     }
 
-    private RequestAudit begin(ResourceRequest resourceRequest) {
+    private RequestAudit begin(ResourceRequest request) {
         String path =
-                (resourceRequest.kind().group().isEmpty() ? "/api/" : "/apis/")
-                        + resourceRequest.kind().apiVersion()
-                        + (resourceRequest.namespace().isNone()
-                                ? ""
-                                : "/namespaces/" + resourceRequest.namespace())
+                (request.kind().group().isEmpty() ? "/api/" : "/apis/")
+                        + request.kind().apiVersion()
+                        + (request.namespace().isNone() ? "" : "/namespaces/" + request.namespace())
                         + "/"
-                        + resourceRequest.kind().plural()
+                        + request.kind().plural()
                         + "/"
-                        + URLEncoder.encode(resourceRequest.name(), StandardCharsets.UTF_8)
+                        + URLEncoder.encode(request.name(), StandardCharsets.UTF_8)
                                 .replace("+", "%20");
         return log.begin(
                 new AuditedRequest(
-                        resourceRequest.request().method(),
+                        request.request().method(),
                         path,
-                        "fieldManager=" + resourceRequest.fieldManager(),
+                        "fieldManager=" + request.fieldManager(),
                         headers,
                         source,
                         _ -> {}),

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -140,23 +141,17 @@ public final class RolloutHistoryStore implements ResourceStore {
     /** Returns empty unless the update is of a workload, and based on its state on this node. */
     private Optional<HistoryUpdate> plan(Write.Update update) {
         ResourceKey key = update.key();
-        return RolloutKind.of(key.type())
-                .filter(_ -> WorkloadRevision.hasHistory(key))
-                .flatMap(kind ->
-                        store.get(key, ReadConsistency.LOCAL)
-                                .filter(before ->
-                                        update.expected().equals(Optional.of(before.revision())))
-                                .map(before ->
-                                        HistoryUpdate.plan(
-                                                kind,
-                                                before,
-                                                update.content(),
-                                                () ->
-                                                        store.list(
-                                                                        kind.historyType(),
-                                                                        key.namespace(),
-                                                                        ReadConsistency.LOCAL)
-                                                                .items())));
+        RolloutKind kind = RolloutKind.of(key.type()).orElse(null);
+        if (kind == null || !WorkloadRevision.hasHistory(key)) {
+            return Optional.empty();
+        }
+        Supplier<List<StoredObject>> entries =
+                () ->
+                        store.list(kind.historyType(), key.namespace(), ReadConsistency.LOCAL)
+                                .items();
+        return store.get(key, ReadConsistency.LOCAL)
+                .filter(before -> update.expected().equals(Optional.of(before.revision())))
+                .map(before -> HistoryUpdate.plan(kind, before, update.content(), entries));
     }
 
     /** Writes an update. The history never makes it fail: a revision that does not fit is lost. */

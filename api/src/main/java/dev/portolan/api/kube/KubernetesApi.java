@@ -220,7 +220,7 @@ public final class KubernetesApi {
     }
 
     private ApiResponse watchStore(ResourceRequest watch) {
-        rbacAuthorizer.require(watch.request().caller(), watch.accessRequest("watch"));
+        rbacAuthorizer.require(watch.caller(), watch.accessRequest("watch"));
         return watchHandler.watch(watch.requestedKind(), watch.namespace(), watch.request());
     }
 

@@ -2,6 +2,8 @@ package dev.portolan.api.protocol;
 
 import dev.portolan.model.resource.Namespace;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +29,7 @@ public sealed interface RequestPath {
      *     namespaces
      * @param legacyWatch true for the deprecated form {@code /api/v1/watch/...}
      */
+    @RecordBuilder
     record Resource(
             String group,
             String version,
@@ -35,7 +38,7 @@ public sealed interface RequestPath {
             String name,
             String subresource,
             boolean legacyWatch)
-            implements RequestPath {
+            implements RequestPath, RequestPathResourceBuilder.With {
         public boolean isCollection() {
             return name.isEmpty();
         }

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Revision;
-import dev.portolan.model.resource.StoredObject;
 
 /** Builders for the JSON trees of responses. Stored objects are rendered as shallow copies. */
 public final class ResponseJson {
@@ -16,9 +16,9 @@ public final class ResponseJson {
      * Returns the object with the given resourceVersion, such as that of a deletion. Only the root
      * and {@code metadata} are copied; do not modify deeper nodes.
      */
-    public static ObjectNode renderAt(StoredObject object, Revision revision) {
+    public static ObjectNode renderAt(Document object, Revision revision) {
         ObjectNode root = newObject();
-        root.setAll((ObjectNode) object.content().node());
+        root.setAll((ObjectNode) object.node());
         ObjectNode metadata = newObject();
         if (root.get("metadata") instanceof ObjectNode stored) {
             metadata.setAll(stored);

@@ -4,7 +4,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * The warnings of the request that the current thread handles. They reach the client even if the
@@ -25,13 +24,7 @@ public final class ResponseWarnings {
         }
         return switch (response) {
             case ApiResponse.Buffered buffered -> buffered.withWarnings(List.copyOf(warnings));
-            case ApiResponse.Chunked chunked ->
-                    new ApiResponse.Chunked(
-                            Stream.concat(
-                                            chunked.headers().stream(),
-                                            warnings.stream().map(ApiResponse.Header::warning))
-                                    .toList(),
-                            chunked.chunks());
+            case ApiResponse.Chunked chunked -> chunked.withWarnings(List.copyOf(warnings));
             default -> response;
         };
     }

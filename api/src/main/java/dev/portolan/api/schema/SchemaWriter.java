@@ -1,6 +1,5 @@
 package dev.portolan.api.schema;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -8,7 +7,6 @@ import dev.portolan.api.schema.Schema.ArraySchema;
 import dev.portolan.api.schema.Schema.ObjectSchema;
 import dev.portolan.api.schema.Schema.Scalar;
 
-import java.util.Collection;
 import java.util.function.Consumer;
 
 /**
@@ -50,7 +48,7 @@ final class SchemaWriter {
             node.put("format", scalar.format());
         }
         if (!scalar.enumValues().isEmpty()) {
-            addAll(node.putArray("enum"), scalar.enumValues());
+            scalar.enumValues().forEach(node.putArray("enum")::add);
         }
         scalar.pattern().ifPresent(pattern -> node.put("pattern", pattern.pattern()));
         scalar.minimum().ifPresent(minimum -> node.put("minimum", minimum));
@@ -64,7 +62,7 @@ final class SchemaWriter {
             objectSchema.fields().forEach((name, field) -> properties.set(name, writeField(field)));
         }
         if (!objectSchema.required().isEmpty()) {
-            addAll(node.putArray("required"), objectSchema.required());
+            objectSchema.required().forEach(node.putArray("required")::add);
         }
         objectSchema
                 .additionalProperties()
@@ -119,7 +117,7 @@ final class SchemaWriter {
             case SET -> node.put("x-kubernetes-list-type", "set");
             case MAP -> {
                 node.put("x-kubernetes-list-type", "map");
-                addAll(node.putArray("x-kubernetes-list-map-keys"), arraySchema.keys());
+                arraySchema.keys().forEach(node.putArray("x-kubernetes-list-map-keys")::add);
             }
         }
     }
@@ -137,9 +135,5 @@ final class SchemaWriter {
         ref.atomicOverride()
                 .ifPresent(atomic ->
                         node.put("x-kubernetes-map-type", atomic ? "atomic" : "granular"));
-    }
-
-    private static void addAll(ArrayNode array, Collection<String> values) {
-        values.forEach(array::add);
     }
 }

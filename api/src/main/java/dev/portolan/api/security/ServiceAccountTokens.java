@@ -143,38 +143,33 @@ public final class ServiceAccountTokens {
      * @return empty if the token is not one of these, or no longer valid
      */
     public Optional<Verified> verify(String token, List<String> audiences) {
-        return signedClaims(token)
-                .flatMap(claims -> {
-                    Set<String> granted =
-                            claims.at("aud")
-                                    .valueStream()
-                                    .map(JsonNode::asText)
-                                    .collect(Collectors.toSet());
-                    List<String> shared = audiences.stream().filter(granted::contains).toList();
-                    JsonNode objects = claims.at(OBJECTS_CLAIM);
-                    Namespace namespace = Namespace.of(objects.path("namespace").asText());
-                    boolean valid =
-                            !shared.isEmpty()
-                                    && clock.instant().getEpochSecond() < claims.at("exp").asLong()
-                                    && Stream.concat(
-                                                    Stream.of(ResourceType.SERVICE_ACCOUNTS),
-                                                    BINDABLE_KINDS.values().stream())
-                                            .filter(type -> objects.has(claimOf(type)))
-                                            .allMatch(type ->
-                                                    exists(
-                                                            type,
-                                                            namespace,
-                                                            objects.path(claimOf(type))));
-                    JsonNode account = objects.path(claimOf(ResourceType.SERVICE_ACCOUNTS));
-                    return valid
-                            ? Optional.of(
-                                    new Verified(
-                                            UserIdentity.serviceAccount(
-                                                    namespace, account.path("name").asText()),
-                                            account.path("uid").asText(),
-                                            shared))
-                            : Optional.empty();
-                });
+        return signedClaims(token).flatMap(claims -> verifyClaims(claims, audiences));
+    }
+
+    private Optional<Verified> verifyClaims(Document claims, List<String> audiences) {
+        Set<String> granted =
+                claims.at("aud").valueStream().map(JsonNode::asText).collect(Collectors.toSet());
+        List<String> shared = audiences.stream().filter(granted::contains).toList();
+        JsonNode objects = claims.at(OBJECTS_CLAIM);
+        Namespace namespace = Namespace.of(objects.path("namespace").asText());
+        boolean valid =
+                !shared.isEmpty()
+                        && clock.instant().getEpochSecond() < claims.at("exp").asLong()
+                        && Stream.concat(
+                                        Stream.of(ResourceType.SERVICE_ACCOUNTS),
+                                        BINDABLE_KINDS.values().stream())
+                                .filter(type -> objects.has(claimOf(type)))
+                                .allMatch(type ->
+                                        exists(type, namespace, objects.path(claimOf(type))));
+        JsonNode account = objects.path(claimOf(ResourceType.SERVICE_ACCOUNTS));
+        return valid
+                ? Optional.of(
+                        new Verified(
+                                UserIdentity.serviceAccount(
+                                        namespace, account.path("name").asText()),
+                                account.path("uid").asText(),
+                                shared))
+                : Optional.empty();
     }
 
     /**

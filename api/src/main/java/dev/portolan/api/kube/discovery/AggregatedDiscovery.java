@@ -7,8 +7,6 @@ import dev.portolan.api.protocol.ResponseJson;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
 
-import java.util.List;
-
 /**
  * The renderer of aggregated discovery ({@code APIGroupDiscoveryList}), which lists all resources
  * in two documents: one for the core group and one for the others.
@@ -60,12 +58,12 @@ final class AggregatedDiscovery {
         resource.set("responseKind", responseKind(kind.group(), kind.version(), kind.kind()));
         resource.put("scope", kind.namespaced() ? "Namespaced" : "Cluster");
         resource.put("singularResource", kind.names().singular());
-        addAll(resource.putArray("verbs"), DiscoveryVerbs.of(kind));
+        DiscoveryVerbs.of(kind).forEach(resource.putArray("verbs")::add);
         if (!kind.names().shortNames().isEmpty()) {
-            addAll(resource.putArray("shortNames"), kind.names().shortNames());
+            kind.names().shortNames().forEach(resource.putArray("shortNames")::add);
         }
         if (!kind.names().categories().isEmpty()) {
-            addAll(resource.putArray("categories"), kind.names().categories());
+            kind.names().categories().forEach(resource.putArray("categories")::add);
         }
         ArrayNode subresources = ResponseJson.newObject().arrayNode();
         if (kind.scale().isPresent()) {
@@ -84,7 +82,7 @@ final class AggregatedDiscovery {
     private static ObjectNode subresource(String name, ObjectNode responseKind) {
         ObjectNode subresource = ResponseJson.newObject().put("subresource", name);
         subresource.set("responseKind", responseKind);
-        addAll(subresource.putArray("verbs"), DiscoveryVerbs.SUBRESOURCE_VERBS);
+        DiscoveryVerbs.SUBRESOURCE_VERBS.forEach(subresource.putArray("verbs")::add);
         return subresource;
     }
 
@@ -93,9 +91,5 @@ final class AggregatedDiscovery {
                 .put("group", group)
                 .put("version", version)
                 .put("kind", kind);
-    }
-
-    private static void addAll(ArrayNode array, List<String> values) {
-        values.forEach(array::add);
     }
 }

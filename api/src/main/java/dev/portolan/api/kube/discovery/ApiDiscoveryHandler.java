@@ -15,6 +15,7 @@ import dev.portolan.api.schema.OpenApiDocuments;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /**
  * The handler for API discovery, OpenAPI and {@code /version}. Each document is rendered once and
@@ -43,6 +44,12 @@ public final class ApiDiscoveryHandler {
         Documents(KindRegistry kinds, OpenApiDocuments openApi) {
             this(kinds, new ConcurrentHashMap<>(), openApi);
         }
+
+        ApiResponse.Buffered response(String key, String contentType, Supplier<ObjectNode> body) {
+            return responses.computeIfAbsent(
+                    key,
+                    _ -> ApiResponse.bytes(200, contentType, ResponseJson.toBytes(body.get())));
+        }
     }
 
     public ApiDiscoveryHandler(KindCatalog catalog, String kubernetesVersion) {
@@ -65,28 +72,18 @@ public final class ApiDiscoveryHandler {
         String discoveryVersion = mediaType.parameter("v");
         if (mediaType.parameter("g").equals("apidiscovery.k8s.io")
                 && AGGREGATED_VERSIONS.contains(discoveryVersion)) {
-            return cached.responses()
-                    .computeIfAbsent(
-                            path + discoveryVersion,
-                            key ->
-                                    ApiResponse.bytes(
-                                            200,
-                                            "application/json;g=apidiscovery.k8s.io;v="
-                                                    + discoveryVersion
-                                                    + ";as=APIGroupDiscoveryList",
-                                            ResponseJson.toBytes(
-                                                    AggregatedDiscovery.document(
-                                                            kinds, core, discoveryVersion))));
+            String contentType =
+                    "application/json;g=apidiscovery.k8s.io;v=%s;as=APIGroupDiscoveryList"
+                            .formatted(discoveryVersion);
+            return cached.response(
+                    path + discoveryVersion,
+                    contentType,
+                    () -> AggregatedDiscovery.document(kinds, core, discoveryVersion));
         }
-        return cached.responses()
-                .computeIfAbsent(
-                        path,
-                        key ->
-                                ApiResponse.json(
-                                        200,
-                                        core
-                                                ? LegacyDiscovery.coreVersions(kinds)
-                                                : LegacyDiscovery.groups(kinds)));
+        return cached.response(
+                path,
+                ApiResponse.JSON,
+                () -> core ? LegacyDiscovery.coreVersions(kinds) : LegacyDiscovery.groups(kinds));
     }
 
     /** Serves {@code /apis/GROUP}. */
@@ -96,10 +93,8 @@ public final class ApiDiscoveryHandler {
         if (group.isEmpty() || !kinds.groups().contains(group)) {
             throw ApiErrors.pathNotFound();
         }
-        return cached.responses()
-                .computeIfAbsent(
-                        "/apis/" + group,
-                        key -> ApiResponse.json(200, LegacyDiscovery.group(kinds, group)));
+        return cached.response(
+                "/apis/" + group, ApiResponse.JSON, () -> LegacyDiscovery.group(kinds, group));
     }
 
     /** Serves {@code /apis/GROUP/VERSION} or {@code /api/v1}. */
@@ -109,13 +104,10 @@ public final class ApiDiscoveryHandler {
         if (!kinds.versions(group).contains(groupVersion)) {
             throw ApiErrors.pathNotFound();
         }
-        return cached.responses()
-                .computeIfAbsent(
-                        "/" + group + "/" + groupVersion,
-                        key ->
-                                ApiResponse.json(
-                                        200,
-                                        LegacyDiscovery.resources(kinds, group, groupVersion)));
+        return cached.response(
+                "/" + group + "/" + groupVersion,
+                ApiResponse.JSON,
+                () -> LegacyDiscovery.resources(kinds, group, groupVersion));
     }
 
     /**

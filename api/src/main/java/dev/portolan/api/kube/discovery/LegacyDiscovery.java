@@ -19,7 +19,7 @@ final class LegacyDiscovery {
     /** Renders {@code /api}. */
     static ObjectNode coreVersions(KindRegistry kinds) {
         ObjectNode document = ResponseJson.newObject().put("kind", "APIVersions");
-        addAll(document.putArray("versions"), kinds.versions(""));
+        kinds.versions("").forEach(document.putArray("versions")::add);
         document.putArray("serverAddressByClientCIDRs");
         return document;
     }
@@ -55,10 +55,10 @@ final class LegacyDiscovery {
                             resources, kind.plural(), kind, kind.kind(), DiscoveryVerbs.of(kind));
             resource.put("singularName", kind.names().singular());
             if (!kind.names().shortNames().isEmpty()) {
-                addAll(resource.putArray("shortNames"), kind.names().shortNames());
+                kind.names().shortNames().forEach(resource.putArray("shortNames")::add);
             }
             if (!kind.names().categories().isEmpty()) {
-                addAll(resource.putArray("categories"), kind.names().categories());
+                kind.names().categories().forEach(resource.putArray("categories")::add);
             }
             if (kind.scale().isPresent()) {
                 addResource(
@@ -95,7 +95,7 @@ final class LegacyDiscovery {
                         .put("singularName", "")
                         .put("namespaced", kind.namespaced())
                         .put("kind", objectKind);
-        addAll(resource.putArray("verbs"), verbs);
+        verbs.forEach(resource.putArray("verbs")::add);
         return resource;
     }
 
@@ -113,9 +113,5 @@ final class LegacyDiscovery {
         return ResponseJson.newObject()
                 .put("groupVersion", group + "/" + version)
                 .put("version", version);
-    }
-
-    private static void addAll(ArrayNode array, List<String> values) {
-        values.forEach(array::add);
     }
 }

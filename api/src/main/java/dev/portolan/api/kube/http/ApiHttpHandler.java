@@ -9,6 +9,7 @@ import dev.portolan.api.flow.RequestPermit;
 import dev.portolan.api.kube.KubernetesApi;
 import dev.portolan.api.listener.HttpsListener;
 import dev.portolan.api.listener.RequestTracer;
+import dev.portolan.api.listener.ServingEndpoint;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.protocol.ApiResponse;
@@ -60,20 +61,13 @@ public final class ApiHttpHandler implements AutoCloseable {
      *
      * @param name the prefix of thread names
      */
-    public ApiHttpHandler(
-            Vertx vertx,
-            String name,
-            Router api,
-            RequestAuthenticator authenticator,
-            AuditLog auditLog,
-            FlowControl flowControl,
-            RequestTracer tracer) {
-        this.auditLog = auditLog;
+    public ApiHttpHandler(Vertx vertx, String name, Router api, ServingEndpoint endpoint) {
+        this.auditLog = endpoint.security().audit();
         this.vertx = vertx;
         this.api = api;
-        this.authenticator = authenticator;
-        this.flowControl = flowControl;
-        this.tracer = tracer;
+        this.authenticator = endpoint.security().authenticator();
+        this.flowControl = endpoint.flowControl();
+        this.tracer = endpoint.tracer();
         this.executor =
                 Executors.newThreadPerTaskExecutor(
                         Thread.ofVirtual().name(name + "-api-", 0).factory());

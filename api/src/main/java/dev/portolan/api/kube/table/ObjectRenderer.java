@@ -18,6 +18,8 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Supplier;
@@ -28,8 +30,10 @@ import java.util.function.Supplier;
  * @param includeObject the part of the object to embed in each table row
  * @param now the reference time for age columns
  */
+@RecordBuilder
 public record ObjectRenderer(
-        ServedKind kind, ResponseFormat format, IncludeObject includeObject, Instant now) {
+        ServedKind kind, ResponseFormat format, IncludeObject includeObject, Instant now)
+        implements ObjectRendererBuilder.With {
     private static final String META_API_VERSION = "meta.k8s.io/v1";
 
     /** The values of the {@code includeObject} parameter of a Table request. */
@@ -125,10 +129,7 @@ public record ObjectRenderer(
                         KindDefaults.served(
                                 conversion.stored(),
                                 VersionConversion.served(kind, object).content()));
-        ObjectNode fullObject =
-                ResponseJson.renderAt(
-                        new StoredObject(object.key(), object.created(), object.revision(), served),
-                        revision);
+        ObjectNode fullObject = ResponseJson.renderAt(served, revision);
         // The object may be stored in another API version than the requested one.
         return fullObject.put("kind", kind.kind()).put("apiVersion", kind.apiVersion());
     }

@@ -118,14 +118,12 @@ final class AdmissionPipeline {
         rejectIfInvalid(kind, document, causes);
         Document authorized =
                 authorizer.authorize(
-                        new ObjectWrite(
-                                resourceRequest.request().caller(), kind.type(), document, old),
+                        new ObjectWrite(resourceRequest.caller(), kind.type(), document, old),
                         warnings::add);
         warnings.addAll(overrides.check(resourceRequest, authorized, old));
         Document admitted =
                 translation.admit(
-                        new ObjectWrite(
-                                resourceRequest.request().caller(), kind.type(), authorized, old),
+                        new ObjectWrite(resourceRequest.caller(), kind.type(), authorized, old),
                         warnings::add);
         return new AdmittedObject(admitted, warnings);
     }

@@ -7,7 +7,6 @@ import dev.portolan.api.body.RequestBodyParser;
 import dev.portolan.api.convert.KindConversion;
 import dev.portolan.api.defaults.AuthoredForm;
 import dev.portolan.api.defaults.KindDefaults;
-import dev.portolan.api.kube.table.ObjectRenderer;
 import dev.portolan.api.patch.ApplyResult;
 import dev.portolan.api.patch.FieldManager;
 import dev.portolan.api.patch.ServerSideApply;
@@ -63,39 +62,28 @@ final class ApplyHandler {
      * @throws ApiException if the request is rejected; a 409 lists the fields that conflict with
      *     other managers
      */
-    ApiResponse.Buffered apply(ResourceRequest resourceRequest) {
-        ObjectNode body = parseConfig(resourceRequest);
-        MetadataRules.reconcileWithPath(resourceRequest, resourceRequest.name(), body);
+    ApiResponse.Buffered apply(ResourceRequest request) {
+        ObjectNode body = parseConfig(request);
+        MetadataRules.reconcileWithPath(request, request.name(), body);
         requireNoManagedFields(body);
         AdmissionPipeline.Decoded decoded =
-                AdmissionPipeline.decode(
-                        resourceRequest.requestedKind(), body, resourceRequest.request());
+                AdmissionPipeline.decode(request.requestedKind(), body, request.request());
         ObjectNode config = decoded.object();
-        retainWritableFields(resourceRequest, config);
-        Result result = applyWithRetry(resourceRequest, config, decoded.warnings());
-        return ApiResponse.json(
-                        result.code(),
-                        ObjectRenderer.of(
-                                        resourceRequest.requestedKind(),
-                                        resourceRequest.request(),
-                                        clock.instant())
-                                .render(result.object()))
-                .withWarnings(result.warnings());
+        retainWritableFields(request, config);
+        return applyWithRetry(request, config, decoded.warnings())
+                .toResponse(request, clock.instant());
     }
 
-    /** The applied object, with the HTTP status and warnings for the client. */
-    record Result(int code, StoredObject object, List<String> warnings) {}
-
     /** Returns the body of an apply request, which must name its field manager. */
-    static ObjectNode parseConfig(ResourceRequest resourceRequest) {
-        if (resourceRequest.request().parameter("fieldManager").isEmpty()) {
+    static ObjectNode parseConfig(ResourceRequest request) {
+        if (request.request().parameter("fieldManager").isEmpty()) {
             throw ApiErrors.invalid(
                     "meta.k8s.io",
                     "PatchOptions",
                     "",
                     List.of(StatusCause.required("fieldManager", "is required for apply patch")));
         }
-        ObjectNode config = RequestBodyParser.parseYamlObject(resourceRequest.request().body());
+        ObjectNode config = RequestBodyParser.parseYamlObject(request.request().body());
         if (config.path("apiVersion").asText().isEmpty()
                 || config.path("kind").asText().isEmpty()) {
             throw ApiErrors.badRequest("the applied object must have an apiVersion and a kind");
@@ -104,37 +92,36 @@ final class ApplyHandler {
     }
 
     /** Applies a decoded configuration, and merges again after a concurrent write. */
-    Result applyWithRetry(
-            ResourceRequest resourceRequest, ObjectNode config, List<String> warnings) {
-        for (int attempt = resourceRequest.isDryRun() ? 1 : 0;
+    WriteResult applyWithRetry(ResourceRequest request, ObjectNode config, List<String> warnings) {
+        for (int attempt = request.isDryRun() ? 1 : 0;
                 attempt < OptimisticStore.MAX_ATTEMPTS;
                 attempt++) {
             Optional<StoredObject> current =
-                    store.readForAttempt(resourceRequest.key(), attempt)
-                            .map(stored -> CustomResourceRules.forUpdate(resourceRequest, stored));
+                    store.readForAttempt(request.key(), attempt)
+                            .map(stored -> CustomResourceRules.forUpdate(request, stored));
             if (current.isPresent() && !matchesResourceVersion(config, current.get())) {
                 if (attempt == 0) {
                     continue; // The local copy may be stale. Retry with a linearizable read.
                 }
-                throw ApiErrors.staleResourceVersion(resourceRequest.key());
+                throw ApiErrors.staleResourceVersion(request.key());
             }
-            Optional<Result> response =
+            Optional<WriteResult> response =
                     current.isPresent()
-                            ? update(resourceRequest, current.get(), config, warnings)
-                            : create(resourceRequest, config, warnings);
+                            ? update(request, current.get(), config, warnings)
+                            : create(request, config, warnings);
             if (response.isPresent()) {
                 return response.get();
             }
         }
-        throw ApiErrors.staleResourceVersion(resourceRequest.key());
+        throw ApiErrors.staleResourceVersion(request.key());
     }
 
     /** Drops the fields that the request cannot write, so that it does not take their ownership. */
-    private static void retainWritableFields(ResourceRequest resourceRequest, ObjectNode config) {
-        if (resourceRequest.isStatus()) {
+    private static void retainWritableFields(ResourceRequest request, ObjectNode config) {
+        if (request.isStatus()) {
             config.retain("apiVersion", "kind", "metadata", "status");
             config.withObject("/metadata").retain("name", "namespace", "uid", "resourceVersion");
-        } else if (resourceRequest.kind().hasStatus()) {
+        } else if (request.kind().hasStatus()) {
             config.remove("status");
         }
     }
@@ -144,29 +131,28 @@ final class ApplyHandler {
         return expected.isEmpty() || expected.equals(current.revision().toString());
     }
 
-    private Optional<Result> create(
-            ResourceRequest resourceRequest, ObjectNode config, List<String> warnings) {
-        if (!resourceRequest.subresource().isEmpty()) {
-            throw ApiErrors.notFound(resourceRequest.key());
+    private Optional<WriteResult> create(
+            ResourceRequest request, ObjectNode config, List<String> warnings) {
+        if (!request.subresource().isEmpty()) {
+            throw ApiErrors.notFound(request.key());
         }
-        rbacAuthorizer.require(
-                resourceRequest.request().caller(), resourceRequest.accessRequest("create"));
+        rbacAuthorizer.require(request.caller(), request.accessRequest("create"));
         String uid = config.path("metadata").path("uid").asText();
         if (!uid.isEmpty()) {
             throw ApiErrors.conflict(
-                    resourceRequest.key(),
+                    request.key(),
                     "uid mismatch: the provided object specified UID "
                             + uid
                             + ", and no existing object was found");
         }
         Instant now = clock.instant();
-        Document applied = mergeConfig(resourceRequest, Optional.empty(), config, now);
+        Document applied = mergeConfig(request, Optional.empty(), config, now);
         ObjectNode body = applied.mutableCopy();
         // As in Kubernetes, an apply that creates the object ignores the resourceVersion.
         body.withObject("/metadata").remove("resourceVersion");
-        AdmittedObject admitted = createHandler.admitNew(resourceRequest, body, now);
+        AdmittedObject admitted = createHandler.admitNew(request, body, now);
         try {
-            StoredObject created = createHandler.persist(resourceRequest, admitted.content());
+            StoredObject created = createHandler.persist(request, admitted.content());
             return Optional.of(resultOf(201, created, warnings, admitted));
         } catch (ApiException e) {
             if (e.status().reason().equals("AlreadyExists")) {
@@ -177,70 +163,59 @@ final class ApplyHandler {
         }
     }
 
-    private Optional<Result> update(
-            ResourceRequest resourceRequest,
+    private Optional<WriteResult> update(
+            ResourceRequest request,
             StoredObject current,
             ObjectNode config,
             List<String> warnings) {
         Instant now = clock.instant();
         Document old = current.content();
-        KindConversion conversion = resourceRequest.conversion();
-        Document served = conversion.toRequested(KindDefaults.served(resourceRequest.kind(), old));
-        Document applied = mergeConfig(resourceRequest, Optional.of(served), config, now);
+        KindConversion conversion = request.conversion();
+        Document served = conversion.toRequested(KindDefaults.served(request.kind(), old));
+        Document applied = mergeConfig(request, Optional.of(served), config, now);
         ObjectNode authored =
                 AuthoredForm.of(
-                        resourceRequest.kind(),
+                        request.kind(),
                         old,
                         conversion.toStored(applied.mutableCopy()),
                         conversion.toStored(config.deepCopy()));
-        authored = dynamicAdmission.mutate(resourceRequest, authored, Optional.of(current));
-        ObjectNode next =
-                MetadataRules.prepareForUpdate(
-                        resourceRequest, resourceRequest.key(), old, authored);
+        authored = dynamicAdmission.mutate(request, authored, Optional.of(current));
+        ObjectNode next = MetadataRules.prepareForUpdate(request, request.key(), old, authored);
         copyManagedFields(next, applied);
-        KindNormalizer.normalize(resourceRequest.kind(), next);
-        AdmittedObject admitted =
-                pipeline.admit(resourceRequest, next, Optional.of(old), List.of());
+        KindNormalizer.normalize(request.kind(), next);
+        AdmittedObject admitted = pipeline.admit(request, next, Optional.of(old), List.of());
         return updateHandler
-                .persist(resourceRequest, current, admitted.content())
+                .persist(request, current, admitted.content())
                 .map(object -> resultOf(200, object, warnings, admitted));
     }
 
-    private static Result resultOf(
+    private static WriteResult resultOf(
             int code, StoredObject object, List<String> warnings, AdmittedObject admitted) {
         List<String> allWarnings = new ArrayList<>(warnings);
         allWarnings.addAll(admitted.warnings());
-        return new Result(code, object, allWarnings);
+        return new WriteResult(code, object, allWarnings);
     }
 
     private static Document mergeConfig(
-            ResourceRequest resourceRequest,
-            Optional<Document> live,
-            ObjectNode config,
-            Instant now) {
+            ResourceRequest request, Optional<Document> live, ObjectNode config, Instant now) {
         ApplyResult result =
                 ServerSideApply.apply(
-                        resourceRequest.versions(),
+                        request.versions(),
                         live,
                         Document.copyOf(config),
-                        new FieldManager(
-                                resourceRequest.fieldManager(), resourceRequest.subresource()),
-                        resourceRequest.request().flag("force"),
+                        new FieldManager(request.fieldManager(), request.subresource()),
+                        request.request().flag("force"),
                         now);
         return switch (result) {
             case ApplyResult.Applied(Document object) -> object;
             case ApplyResult.Conflicts conflicts ->
                     throw conflict(
-                            resourceRequest.subresource().equals("scale")
+                            request.isScale()
                                     ? conflicts.namingVersion(
-                                            resourceRequest.kind().apiVersion(), "autoscaling/v1")
+                                            request.kind().apiVersion(), "autoscaling/v1")
                                     : conflicts);
             case ApplyResult.Invalid(String message) ->
-                    throw ApiErrors.invalid(
-                            resourceRequest.kind().group(),
-                            resourceRequest.kind().kind(),
-                            resourceRequest.name(),
-                            List.of(StatusCause.invalid("patch", message)));
+                    throw request.invalid(request.name(), StatusCause.invalid("patch", message));
         };
     }
 

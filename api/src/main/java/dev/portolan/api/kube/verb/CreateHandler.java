@@ -3,13 +3,14 @@ package dev.portolan.api.kube.verb;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.body.RequestBodyParser;
-import dev.portolan.api.kube.table.ObjectRenderer;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.schema.VersionConversion;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 
 import java.time.Instant;
@@ -25,7 +26,6 @@ final class CreateHandler {
     private final OptimisticStore store;
     private final AdmissionPipeline pipeline;
     private final DynamicAdmissionStage dynamicAdmission;
-    private final NamespaceLifecycleCheck namespaceCheck;
     private final InstantSource clock;
     private final RandomGenerator random;
 
@@ -33,13 +33,11 @@ final class CreateHandler {
             OptimisticStore store,
             AdmissionPipeline pipeline,
             DynamicAdmissionStage dynamicAdmission,
-            NamespaceLifecycleCheck namespaceCheck,
             InstantSource clock,
             RandomGenerator random) {
         this.store = store;
         this.pipeline = pipeline;
         this.dynamicAdmission = dynamicAdmission;
-        this.namespaceCheck = namespaceCheck;
         this.clock = clock;
         this.random = random;
     }
@@ -48,29 +46,29 @@ final class CreateHandler {
      * Creates the object in the body. With {@code generateName}, a name collision is retried with a
      * new suffix.
      */
-    ApiResponse.Buffered create(ResourceRequest resourceRequest) {
-        ObjectNode body = RequestBodyParser.parseObject(resourceRequest.request());
-        MetadataRules.reconcileWithPath(resourceRequest, "", body);
-        return create(resourceRequest, body);
+    ApiResponse.Buffered create(ResourceRequest request) {
+        ObjectNode body = RequestBodyParser.parseObject(request.request());
+        MetadataRules.reconcileWithPath(request, "", body);
+        return create(request, body);
     }
 
     /** Implements {@link VerbDispatcher#dryRunCreate}. */
-    Document dryRunCreate(ResourceRequest resourceRequest, ObjectNode object) {
-        MetadataRules.reconcileWithPath(resourceRequest, resourceRequest.name(), object);
-        return admitNew(resourceRequest, object, clock.instant()).content();
+    Document dryRunCreate(ResourceRequest request, ObjectNode object) {
+        MetadataRules.reconcileWithPath(request, request.name(), object);
+        return admitNew(request, object, clock.instant()).content();
     }
 
-    private ApiResponse.Buffered create(ResourceRequest resourceRequest, ObjectNode body) {
+    private ApiResponse.Buffered create(ResourceRequest request, ObjectNode body) {
         String prefix = body.path("metadata").path("generateName").asText();
         boolean hasName = !body.path("metadata").path("name").asText().isEmpty();
         if (hasName || prefix.isEmpty()) {
-            return createOnce(resourceRequest, body);
+            return createOnce(request, body);
         }
         for (int attempt = 1; ; attempt++) {
             ObjectNode candidate = body.deepCopy();
             candidate.withObject("/metadata").put("name", prefix + randomSuffix());
             try {
-                return createOnce(resourceRequest, candidate);
+                return createOnce(request, candidate);
             } catch (ApiException e) {
                 if (!e.status().reason().equals("AlreadyExists")
                         || attempt == OptimisticStore.MAX_ATTEMPTS) {
@@ -80,60 +78,71 @@ final class CreateHandler {
         }
     }
 
-    private ApiResponse.Buffered createOnce(ResourceRequest resourceRequest, ObjectNode body) {
+    private ApiResponse.Buffered createOnce(ResourceRequest request, ObjectNode body) {
         Instant now = clock.instant();
-        AdmittedObject admitted = admitNew(resourceRequest, body, now);
+        AdmittedObject admitted = admitNew(request, body, now);
         StoredObject created =
                 persist(
-                        resourceRequest,
+                        request,
                         ManagedFieldsUpdater.recordUpdate(
-                                resourceRequest, Optional.empty(), admitted.content(), now));
-        return ApiResponse.json(
-                        201,
-                        ObjectRenderer.of(
-                                        resourceRequest.requestedKind(),
-                                        resourceRequest.request(),
-                                        now)
-                                .render(created))
-                .withWarnings(admitted.warnings());
+                                request, Optional.empty(), admitted.content(), now));
+        return new WriteResult(201, created, admitted.warnings()).toResponse(request, now);
     }
 
     /**
      * Initializes the metadata of a new object and runs admission. Takes ownership of {@code body}.
      */
-    AdmittedObject admitNew(ResourceRequest resourceRequest, ObjectNode body, Instant now) {
+    AdmittedObject admitNew(ResourceRequest request, ObjectNode body, Instant now) {
         if (body.path("metadata").hasNonNull("resourceVersion")
                 && !body.path("metadata").path("resourceVersion").asText().isEmpty()) {
             throw ApiErrors.badRequest(
                     "resourceVersion should not be set on objects to be created");
         }
-        namespaceCheck.requireActive(resourceRequest);
+        requireActiveNamespace(request);
         AdmissionPipeline.Decoded decoded =
-                AdmissionPipeline.decode(
-                        resourceRequest.requestedKind(), body, resourceRequest.request());
+                AdmissionPipeline.decode(request.requestedKind(), body, request.request());
         ObjectNode object =
                 dynamicAdmission.mutate(
-                        resourceRequest,
-                        resourceRequest.conversion().toStored(decoded.object()),
-                        Optional.empty());
-        MetadataRules.prepareForCreate(
-                resourceRequest.kind(), object, UidGenerator.next(random), now);
-        KindNormalizer.normalize(resourceRequest.kind(), object);
+                        request, request.conversion().toStored(decoded.object()), Optional.empty());
+        MetadataRules.prepareForCreate(request.kind(), object, UidGenerator.next(random), now);
+        KindNormalizer.normalize(request.kind(), object);
         AdmittedObject admitted =
-                pipeline.admit(resourceRequest, object, Optional.empty(), decoded.warnings());
-        dynamicAdmission.validate(resourceRequest, admitted.content(), Optional.empty());
+                pipeline.admit(request, object, Optional.empty(), decoded.warnings());
+        dynamicAdmission.validate(request, admitted.content(), Optional.empty());
         return admitted;
+    }
+
+    /**
+     * Checks that the namespace of a create request is active, like Kubernetes' NamespaceLifecycle
+     * admission plugin.
+     *
+     * @throws ApiException 404 if it does not exist, 403 if it is terminating
+     */
+    private void requireActiveNamespace(ResourceRequest request) {
+        if (!request.kind().namespaced()) {
+            return;
+        }
+        ResourceKey key = ResourceKey.of(ResourceType.NAMESPACES, request.namespace().name());
+        StoredObject namespace =
+                store.readForAttempt(key, 0).orElseThrow(() -> ApiErrors.notFound(key));
+        if (ObjectFields.isTerminating(namespace.content())) {
+            throw ApiErrors.forbidden(
+                    request.key(),
+                    "unable to create new content in namespace "
+                            + request.namespace()
+                            + " because it is being terminated");
+        }
     }
 
     /**
      * Stores a new object. A dry run only checks its size and that the name is free; it reads as
      * attempt 1, which makes the read linearizable.
      */
-    StoredObject persist(ResourceRequest resourceRequest, Document admitted) {
-        Document content = VersionConversion.stored(resourceRequest.kind(), admitted);
+    StoredObject persist(ResourceRequest request, Document admitted) {
+        Document content = VersionConversion.stored(request.kind(), admitted);
         ObjectLimits.check(content.node());
-        ResourceKey key = resourceRequest.key(content.name());
-        if (!resourceRequest.isDryRun()) {
+        ResourceKey key = request.key(content.name());
+        if (!request.isDryRun()) {
             return store.create(key, content);
         }
         if (store.readForAttempt(key, 1).isPresent()) {

@@ -50,7 +50,7 @@ final class CustomResourceRules {
         Optional<AppliedVersion> applied = request.kind().applied();
         if (applied.isPresent()
                 && request.request().contentType().startsWith(ProtobufBody.MEDIA_TYPE)
-                && !request.request().method().equals("GET")) {
+                && !request.method().equals("GET")) {
             throw ApiErrors.unsupportedMediaType("application/json, application/yaml");
         }
         if (applied.isEmpty() || applied.get().warnings().isEmpty()) {
@@ -91,7 +91,7 @@ final class CustomResourceRules {
 
     /** A body with a UID was read from the server, so it has the fields of the stored version. */
     private static boolean isManifestReplacement(ResourceRequest request) {
-        return request.request().method().equals("PUT")
+        return request.method().equals("PUT")
                 && request.subresource().isEmpty()
                 && !RequestBodyParser.parseObject(request.request()).path("metadata").has("uid");
     }

@@ -3,7 +3,6 @@ package dev.portolan.api.kube.verb;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.access.WriteAuthorizer;
-import dev.portolan.api.kube.table.ObjectRenderer;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiResponse;
@@ -73,32 +72,26 @@ final class DeleteHandler {
         record Terminating(StoredObject object) implements Deletion {}
     }
 
-    ApiResponse.Buffered delete(ResourceRequest resourceRequest) {
-        DeleteOptions options = DeleteOptions.of(resourceRequest);
-        return switch (delete(resourceRequest.key(), options, resourceRequest)) {
+    ApiResponse.Buffered delete(ResourceRequest request) {
+        DeleteOptions options = DeleteOptions.of(request);
+        return switch (delete(request.key(), options, request)) {
             case Deletion.Removed(StoredObject object) ->
                     ApiResponse.json(200, successStatus(object));
             case Deletion.Terminating(StoredObject object) ->
-                    ApiResponse.json(
-                            200,
-                            ObjectRenderer.of(
-                                            resourceRequest.requestedKind(),
-                                            resourceRequest.request(),
-                                            clock.instant())
-                                    .render(object));
+                    ApiResponse.json(200, request.renderer(clock.instant()).render(object));
         };
     }
 
     /** Deletes the objects that match the request's selectors, one at a time. */
-    ApiResponse deleteCollection(ResourceRequest resourceRequest) {
-        if (resourceRequest.kind().type().equals(ResourceType.NAMESPACES)) {
+    ApiResponse deleteCollection(ResourceRequest request) {
+        if (request.kind().type().equals(ResourceType.NAMESPACES)) {
             // Kubernetes does not support deletecollection on namespaces either.
             throw ApiErrors.methodNotAllowed();
         }
-        DeleteOptions options = DeleteOptions.of(resourceRequest);
-        ListPage page = readHandler.page(resourceRequest);
+        DeleteOptions options = DeleteOptions.of(request);
+        ListPage page = readHandler.page(request);
         for (StoredObject object : page.items()) {
-            authorizer.authorizeDelete(resourceRequest.request().caller(), object);
+            authorizer.authorizeDelete(request.caller(), object);
             options.checkPreconditions(object);
         }
         List<StoredObject> deleted = new ArrayList<>();
@@ -107,7 +100,7 @@ final class DeleteHandler {
                 continue;
             }
             try {
-                deleted.add(delete(object.key(), options, resourceRequest).object());
+                deleted.add(delete(object.key(), options, request).object());
             } catch (ApiException e) {
                 if (e.status().code() != 404) {
                     throw e;
@@ -116,13 +109,10 @@ final class DeleteHandler {
         }
         ListPage result =
                 new ListPage(page.revision(), deleted, Optional.empty(), page.remaining());
-        return ObjectRenderer.of(
-                        resourceRequest.requestedKind(), resourceRequest.request(), clock.instant())
-                .renderList(result, List.of());
+        return request.renderer(clock.instant()).renderList(result, List.of());
     }
 
-    private Deletion delete(
-            ResourceKey key, DeleteOptions options, ResourceRequest resourceRequest) {
+    private Deletion delete(ResourceKey key, DeleteOptions options, ResourceRequest request) {
         if (key.type().equals(ResourceType.NAMESPACES)
                 && PROTECTED_NAMESPACES.contains(key.name())) {
             throw ApiErrors.forbidden(key, "this namespace may not be deleted");
@@ -134,11 +124,10 @@ final class DeleteHandler {
                 attempt++) {
             StoredObject current =
                     store.readForAttempt(key, attempt).orElseThrow(() -> ApiErrors.notFound(key));
-            authorizer.authorizeDelete(resourceRequest.request().caller(), current);
+            authorizer.authorizeDelete(request.caller(), current);
             options.checkPreconditions(current);
-            dynamicAdmission.admitDelete(resourceRequest, current, options);
-            translation.admitDelete(
-                    resourceRequest.request().caller(), key.type(), current.content());
+            dynamicAdmission.admitDelete(request, current, options);
+            translation.admitDelete(request.caller(), key.type(), current.content());
             List<String> warnings = protectedData.forDeletionOf(key);
             Optional<Deletion> deletion = tryDelete(current, options);
             if (deletion.isPresent()) {

@@ -44,7 +44,8 @@ public final class DynamicAdmissionStage {
      * leave alone do not become authored. Takes ownership of {@code object}.
      */
     ObjectNode mutate(ResourceRequest request, ObjectNode object, Optional<StoredObject> old) {
-        if (isScale(request)) {
+        // A change of the scale is admitted as a Scale, and not again as a change of its parent.
+        if (request.isScale()) {
             return admitScale(request, object, old.orElseThrow());
         }
         ServedKind kind = request.kind();
@@ -87,7 +88,7 @@ public final class DynamicAdmissionStage {
 
     /** Validates the next state of an object. */
     void validate(ResourceRequest request, Document next, Optional<StoredObject> old) {
-        if (!isScale(request)) {
+        if (!request.isScale()) {
             Supplier<JsonNode> served =
                     () ->
                             withVersion(
@@ -115,7 +116,7 @@ public final class DynamicAdmissionStage {
                                 request.conversion(),
                                 request.subresource(),
                                 request.key(),
-                                request.request().caller(),
+                                request.caller(),
                                 request.isDryRun(),
                                 () -> writeOptions(request, "UpdateOptions"),
                                 () -> scale,
@@ -140,7 +141,7 @@ public final class DynamicAdmissionStage {
                         request.conversion(),
                         request.subresource(),
                         pod,
-                        request.request().caller(),
+                        request.caller(),
                         false,
                         NO_OBJECT,
                         () -> options,
@@ -164,7 +165,7 @@ public final class DynamicAdmissionStage {
                                 request.conversion(),
                                 "",
                                 current.key(),
-                                request.request().caller(),
+                                request.caller(),
                                 options.dryRun(),
                                 () -> deleteOptions(options),
                                 NO_OBJECT,
@@ -181,11 +182,6 @@ public final class DynamicAdmissionStage {
         return mutated.object().get();
     }
 
-    /** A change of the scale is admitted as a Scale, and not again as a change of its parent. */
-    private static boolean isScale(ResourceRequest request) {
-        return request.subresource().equals("scale");
-    }
-
     private static AdmissionRequest write(
             ResourceRequest request,
             JsonNode authored,
@@ -198,7 +194,7 @@ public final class DynamicAdmissionStage {
                 request.conversion(),
                 request.subresource(),
                 request.key(authored.path("metadata").path("name").asText()),
-                request.request().caller(),
+                request.caller(),
                 request.isDryRun(),
                 () -> writeOptions(request, old.isEmpty() ? "CreateOptions" : "UpdateOptions"),
                 Suppliers.memoize(served::get),

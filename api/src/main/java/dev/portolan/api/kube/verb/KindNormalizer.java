@@ -70,14 +70,9 @@ final class KindNormalizer {
         ObjectNode entries = MetadataRules.objectField(secret, "stringData");
         ObjectNode data = MetadataRules.objectField(secret, "data");
         secret.remove("stringData");
-        entries.properties()
-                .forEach(entry ->
-                        data.put(
-                                entry.getKey(),
-                                Base64.getEncoder()
-                                        .encodeToString(
-                                                entry.getValue()
-                                                        .asText()
-                                                        .getBytes(StandardCharsets.UTF_8))));
+        entries.forEachEntry((key, value) -> {
+            byte[] bytes = value.asText().getBytes(StandardCharsets.UTF_8);
+            data.put(key, Base64.getEncoder().encodeToString(bytes));
+        });
     }
 }

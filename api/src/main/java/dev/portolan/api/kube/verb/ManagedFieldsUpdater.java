@@ -22,10 +22,10 @@ final class ManagedFieldsUpdater {
      * @param old the previous state; empty for a new object
      */
     static Document recordUpdate(
-            ResourceRequest resourceRequest, Optional<Document> old, Document next, Instant now) {
-        ServedKind kind = resourceRequest.kind();
+            ResourceRequest request, Optional<Document> old, Document next, Instant now) {
+        ServedKind kind = request.kind();
         if (!KindDefaults.appliesTo(kind)) {
-            return recordServed(resourceRequest, old, next, now);
+            return recordServed(request, old, next, now);
         }
         // As in Kubernetes, a manager also owns the defaults that its write brings about.
         Document served =
@@ -34,7 +34,7 @@ final class ManagedFieldsUpdater {
                         : KindDefaults.withoutGeneratedValues(kind, next);
         JsonNode managedFields =
                 recordServed(
-                                resourceRequest,
+                                request,
                                 old.map(object -> KindDefaults.served(kind, object)),
                                 served,
                                 now)
@@ -49,13 +49,13 @@ final class ManagedFieldsUpdater {
     }
 
     private static Document recordServed(
-            ResourceRequest resourceRequest, Optional<Document> old, Document next, Instant now) {
-        KindConversion conversion = resourceRequest.conversion();
+            ResourceRequest request, Optional<Document> old, Document next, Instant now) {
+        KindConversion conversion = request.conversion();
         return ServerSideApply.update(
-                resourceRequest.versions(),
+                request.versions(),
                 old.map(conversion::toRequested),
                 conversion.toRequested(next),
-                new FieldManager(resourceRequest.fieldManager(), resourceRequest.subresource()),
+                new FieldManager(request.fieldManager(), request.subresource()),
                 now);
     }
 }

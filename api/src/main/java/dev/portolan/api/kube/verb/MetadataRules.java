@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.api.defaults.KindDefaults;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.ResponseJson;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
@@ -41,8 +42,8 @@ final class MetadataRules {
      * @param name the name in the URL; empty for a POST to a collection
      * @throws ApiException 400 on a mismatch
      */
-    static void reconcileWithPath(ResourceRequest resourceRequest, String name, ObjectNode object) {
-        ServedKind kind = resourceRequest.requestedKind();
+    static void reconcileWithPath(ResourceRequest request, String name, ObjectNode object) {
+        ServedKind kind = request.requestedKind();
         requireEqual("API version", object.path("apiVersion").asText(), kind.apiVersion());
         requireEqual("kind", object.path("kind").asText(), kind.kind());
         object.put("apiVersion", kind.apiVersion()).put("kind", kind.kind());
@@ -58,14 +59,14 @@ final class MetadataRules {
         if (!kind.namespaced()) {
             metadata.remove("namespace");
         } else if (namespace.isEmpty()) {
-            metadata.put("namespace", resourceRequest.namespace().name());
-        } else if (!namespace.equals(resourceRequest.namespace().name())) {
+            metadata.put("namespace", request.namespace().name());
+        } else if (!namespace.equals(request.namespace().name())) {
             throw ApiErrors.badRequest(
                     "the namespace of the provided object does not match the namespace sent on the "
                             + "request ("
                             + namespace
                             + " is not "
-                            + resourceRequest.namespace()
+                            + request.namespace()
                             + ")");
         }
         String bodyName = metadata.path("name").asText();
@@ -135,11 +136,11 @@ final class MetadataRules {
      * @throws ApiException 409 if the UID differs, 403 if a finalizer is added during deletion
      */
     static ObjectNode prepareForUpdate(
-            ResourceRequest resourceRequest, ResourceKey key, Document old, ObjectNode submitted) {
-        ObjectNode result = resourceRequest.isStatus() ? old.mutableCopy() : submitted;
-        if (resourceRequest.kind().hasStatus()) {
+            ResourceRequest request, ResourceKey key, Document old, ObjectNode submitted) {
+        ObjectNode result = request.isStatus() ? old.mutableCopy() : submitted;
+        if (request.kind().hasStatus()) {
             JsonNode status =
-                    resourceRequest.isStatus() ? submitted.get("status") : old.node().get("status");
+                    request.isStatus() ? submitted.get("status") : old.node().get("status");
             if (status == null || status.isNull()) {
                 result.remove("status");
             } else {
@@ -166,8 +167,8 @@ final class MetadataRules {
             }
         }
         requireNoNewFinalizers(key, old, metadata);
-        CustomResourceRules.addDefaults(resourceRequest, result);
-        ServedKind kind = resourceRequest.kind();
+        CustomResourceRules.addDefaults(request, result);
+        ServedKind kind = request.kind();
         boolean statusIsSpec = kind.applied().isPresent() && !kind.hasStatus();
         // Writing out a default, or leaving it out again, changes nothing that runs.
         boolean changed =
@@ -220,13 +221,7 @@ final class MetadataRules {
     }
 
     private static ObjectNode withoutMetadataAndStatus(JsonNode object) {
-        ObjectNode shallow = ((ObjectNode) object).objectNode();
-        object.properties()
-                .forEach(entry -> {
-                    if (!NON_SPEC_FIELDS.contains(entry.getKey())) {
-                        shallow.set(entry.getKey(), entry.getValue());
-                    }
-                });
-        return shallow;
+        ObjectNode shallow = ResponseJson.newObject().setAll((ObjectNode) object);
+        return shallow.remove(NON_SPEC_FIELDS);
     }
 }

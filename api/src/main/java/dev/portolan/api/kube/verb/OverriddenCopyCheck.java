@@ -60,8 +60,7 @@ final class OverriddenCopyCheck {
             Document template,
             Document copy,
             Optional<PolicyAuthor> author) {
-        Optional<String> unauthorized =
-                unauthorized(write.request().caller(), kind, template, copy);
+        Optional<String> unauthorized = unauthorized(write.caller(), kind, template, copy);
         boolean writesTemplate = write.kind().type().equals(kind.type());
         if (unauthorized.isPresent()
                 && author.filter(_ -> writesTemplate)
@@ -117,7 +116,7 @@ final class OverriddenCopyCheck {
                         "",
                         "",
                         new byte[0],
-                        write.request().caller());
+                        write.caller());
         return new ResourceRequest(kind, copy.namespace(), copy.name(), "", request);
     }
 

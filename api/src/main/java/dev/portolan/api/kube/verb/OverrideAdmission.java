@@ -1,7 +1,5 @@
 package dev.portolan.api.kube.verb;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import dev.portolan.api.access.RbacAuthorizer;
 import dev.portolan.api.schema.KubeFedNames;
 import dev.portolan.api.schema.ServedKind;
@@ -123,7 +121,9 @@ final class OverrideAdmission {
                         .flatMap(policy -> OverrideTrial.Subject.of(policy, template).stream())
                         .toList();
         if (subjects.isEmpty()
-                || old.filter(before -> authored(before).equals(authored(template))).isPresent()) {
+                || old.map(OverrideTarget::authoredFields)
+                        .filter(OverrideTarget.authoredFields(template)::equals)
+                        .isPresent()) {
             return List.of();
         }
         OverrideTrial trial = newTrial(request, template);
@@ -143,10 +143,6 @@ final class OverrideAdmission {
                 namespace.isNone()
                         ? Stream.empty()
                         : objects.list(ResourceType.PLACEMENT_POLICIES, namespace).stream());
-    }
-
-    private static ObjectNode authored(Document template) {
-        return OverrideTarget.authoredFields(template);
     }
 
     /**

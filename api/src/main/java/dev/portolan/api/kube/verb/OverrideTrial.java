@@ -1,6 +1,5 @@
 package dev.portolan.api.kube.verb;
 
-import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.schema.ServedKind;
@@ -245,7 +244,7 @@ final class OverrideTrial {
             return true;
         }
         String message = "the overrides yield too many or too large copies to check";
-        if (!request.request().caller().inAdministratorsGroup()) {
+        if (!request.caller().inAdministratorsGroup()) {
             throw invalid(
                     StatusCause.forbidden(
                             "spec", message + "; select fewer objects in each policy"));
@@ -277,8 +276,7 @@ final class OverrideTrial {
     }
 
     private ApiException invalid(StatusCause cause) {
-        return ApiErrors.invalid(
-                request.kind().group(), request.kind().kind(), written.name(), List.of(cause));
+        return request.invalid(written.name(), cause);
     }
 
     private static ResourceKey key(ServedKind kind, Document object) {

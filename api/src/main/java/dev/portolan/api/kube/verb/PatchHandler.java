@@ -38,41 +38,40 @@ final class PatchHandler {
     }
 
     /** Patches an object, its status or its scale. */
-    ApiResponse.Buffered patch(ResourceRequest resourceRequest) {
-        String mediaType = RequestBodyParser.mediaType(resourceRequest.request());
-        boolean isScale = resourceRequest.subresource().equals("scale");
+    ApiResponse.Buffered patch(ResourceRequest request) {
+        String mediaType = RequestBodyParser.mediaType(request.request());
+        boolean isScale = request.isScale();
         if (mediaType.equals(APPLY_PATCH)) {
             return isScale
-                    ? scaleHandler.apply(resourceRequest, applyHandler)
-                    : applyHandler.apply(resourceRequest);
+                    ? scaleHandler.apply(request, applyHandler)
+                    : applyHandler.apply(request);
         }
-        ObjectMutation mutation = parsePatch(resourceRequest, mediaType);
+        ObjectMutation mutation = parsePatch(request, mediaType);
         return isScale
-                ? scaleHandler.update(resourceRequest, mutation)
-                : updateHandler.update(resourceRequest, mutation);
+                ? scaleHandler.update(request, mutation.change())
+                : updateHandler.update(request, mutation);
     }
 
-    private static ObjectMutation parsePatch(ResourceRequest resourceRequest, String mediaType) {
-        ServedKind kind = resourceRequest.requestedKind();
-        JsonNode patch = RequestBodyParser.parseJson(resourceRequest.request());
+    private static ObjectMutation parsePatch(ResourceRequest request, String mediaType) {
+        ServedKind kind = request.requestedKind();
+        JsonNode patch = RequestBodyParser.parseJson(request.request());
         return switch (mediaType) {
             case JSON_PATCH ->
-                    ObjectMutation.of(
-                            current -> unwrap(resourceRequest, JsonPatch.apply(current, patch)),
+                    new ObjectMutation(
+                            current -> unwrap(request, JsonPatch.apply(current, patch)),
                             patched -> ExplicitFields.ofJsonPatch(patch, kind.schema(), patched));
             case MERGE_PATCH ->
-                    ObjectMutation.of(
-                            current ->
-                                    unwrap(resourceRequest, JsonMergePatch.apply(current, patch)),
+                    new ObjectMutation(
+                            current -> unwrap(request, JsonMergePatch.apply(current, patch)),
                             _ -> ExplicitFields.ofMergePatch(patch));
             case STRATEGIC_PATCH -> {
                 if (!kind.supportsStrategicMergePatch()) {
                     throw ApiErrors.unsupportedMediaType(supportedMediaTypes(kind));
                 }
-                yield ObjectMutation.of(
+                yield new ObjectMutation(
                         current ->
                                 unwrap(
-                                        resourceRequest,
+                                        request,
                                         StrategicMergePatch.apply(kind.schema(), current, patch)),
                         _ -> ExplicitFields.ofMergePatch(patch));
             }
@@ -80,24 +79,20 @@ final class PatchHandler {
         };
     }
 
-    private static ObjectNode unwrap(ResourceRequest resourceRequest, PatchResult result) {
+    private static ObjectNode unwrap(ResourceRequest request, PatchResult result) {
         return switch (result) {
             case PatchResult.Patched(ObjectNode object) -> object;
             case PatchResult.Rejected(PatchResult.Reason reason, String message) ->
-                    throw toApiException(resourceRequest, reason, message);
+                    throw toApiException(request, reason, message);
         };
     }
 
     private static ApiException toApiException(
-            ResourceRequest resourceRequest, PatchResult.Reason reason, String message) {
+            ResourceRequest request, PatchResult.Reason reason, String message) {
         return switch (reason) {
             case MALFORMED -> ApiErrors.badRequest(message);
             case UNAPPLICABLE ->
-                    ApiErrors.invalid(
-                            resourceRequest.kind().group(),
-                            resourceRequest.kind().kind(),
-                            resourceRequest.name(),
-                            List.of(StatusCause.invalid("patch", message)));
+                    request.invalid(request.name(), StatusCause.invalid("patch", message));
         };
     }
 

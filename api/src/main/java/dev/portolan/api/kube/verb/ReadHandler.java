@@ -47,20 +47,14 @@ public final class ReadHandler {
         return ApiResponse.bytes(
                         200,
                         ApiResponse.JSON,
-                        ObjectRenderer.of(
-                                        resourceRequest.requestedKind(),
-                                        resourceRequest.request(),
-                                        clock.instant())
+                        resourceRequest
+                                .renderer(clock.instant())
                                 .encodeAt(object, object.revision(), true))
                 .withWarnings(result.warnings());
     }
 
     public ApiResponse list(ResourceRequest resourceRequest) {
-        ObjectRenderer objectRenderer =
-                ObjectRenderer.of(
-                        resourceRequest.requestedKind(),
-                        resourceRequest.request(),
-                        clock.instant());
+        ObjectRenderer objectRenderer = resourceRequest.renderer(clock.instant());
         ReadResult<ListPage> page = readPage(resourceRequest);
         return objectRenderer.renderList(page.value(), page.warnings());
     }

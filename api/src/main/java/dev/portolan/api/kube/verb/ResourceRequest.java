@@ -1,17 +1,21 @@
 package dev.portolan.api.kube.verb;
 
 import dev.portolan.api.convert.KindConversion;
+import dev.portolan.api.kube.table.ObjectRenderer;
 import dev.portolan.api.patch.ApiVersions;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.query.ListSelector;
 import dev.portolan.api.schema.ServedKind;
+import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -131,5 +135,27 @@ public record ResourceRequest(
 
     boolean isStatus() {
         return subresource.equals("status");
+    }
+
+    boolean isScale() {
+        return subresource.equals("scale");
+    }
+
+    public UserIdentity caller() {
+        return request.caller();
+    }
+
+    public String method() {
+        return request.method();
+    }
+
+    /** Returns the renderer for the version and format that the client asked for. */
+    public ObjectRenderer renderer(Instant now) {
+        return ObjectRenderer.of(requestedKind(), request, now);
+    }
+
+    /** Returns the 422 error for an object of this kind. */
+    ApiException invalid(String objectName, StatusCause cause) {
+        return ApiErrors.invalid(kind.group(), kind.kind(), objectName, List.of(cause));
     }
 }

@@ -16,6 +16,7 @@ import dev.portolan.model.resource.StoredObject;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -32,49 +33,38 @@ final class ScaleHandler {
         this.updateHandler = updateHandler;
     }
 
-    ApiResponse.Buffered get(ResourceRequest resourceRequest) {
+    ApiResponse.Buffered get(ResourceRequest request) {
         StoredObject object =
-                store.readForAttempt(resourceRequest.key(), 1)
-                        .orElseThrow(() -> ApiErrors.notFound(resourceRequest.key()));
+                store.readForAttempt(request.key(), 1)
+                        .orElseThrow(() -> ApiErrors.notFound(request.key()));
         return ApiResponse.json(
-                200,
-                scaleOf(
-                        resourceRequest,
-                        VersionConversion.served(resourceRequest.kind(), object).render()));
+                200, scaleOf(request, VersionConversion.served(request.kind(), object).render()));
     }
 
     /**
      * Updates the replica count.
      *
-     * @param mutation a mutation of the Scale, not of its parent object
+     * @param change a change of the Scale, not of its parent object
      */
-    ApiResponse.Buffered update(ResourceRequest resourceRequest, ObjectMutation mutation) {
-        ServedKind.ScalePaths paths =
-                resourceRequest.kind().scale().orElseThrow(ApiErrors::pathNotFound);
-        UpdateHandler.Result result =
+    ApiResponse.Buffered update(ResourceRequest request, UnaryOperator<ObjectNode> change) {
+        ServedKind.ScalePaths paths = request.kind().scale().orElseThrow(ApiErrors::pathNotFound);
+        UnaryOperator<ObjectNode> changeParent =
+                current -> {
+                    JsonNode scale = change.apply(scaleOf(request, Document.copyOf(current)));
+                    setReplicas(request, current, scale);
+                    String expectedVersion =
+                            scale.path("metadata").path("resourceVersion").asText();
+                    current.withObject("/metadata").put("resourceVersion", expectedVersion);
+                    return current;
+                };
+        WriteResult result =
                 updateHandler.updateWithRetry(
-                        resourceRequest,
-                        ObjectMutation.of(
-                                current -> {
-                                    JsonNode scale =
-                                            mutation.apply(
-                                                    scaleOf(
-                                                            resourceRequest,
-                                                            Document.copyOf(current)));
-                                    setReplicas(resourceRequest, current, scale);
-                                    String expectedVersion =
-                                            scale.path("metadata").path("resourceVersion").asText();
-                                    current.withObject("/metadata")
-                                            .put("resourceVersion", expectedVersion);
-                                    return current;
-                                },
-                                _ -> namedReplicas(paths)));
+                        request, new ObjectMutation(changeParent, _ -> namedReplicas(paths)));
         return ApiResponse.json(
                         200,
                         scaleOf(
-                                resourceRequest,
-                                VersionConversion.served(resourceRequest.kind(), result.object())
-                                        .render()))
+                                request,
+                                VersionConversion.served(request.kind(), result.object()).render()))
                 .withWarnings(result.warnings());
     }
 
@@ -85,8 +75,8 @@ final class ScaleHandler {
     }
 
     /** Handles a server-side apply of the Scale, as an apply of the replica count to its parent. */
-    ApiResponse.Buffered apply(ResourceRequest resourceRequest, ApplyHandler applyHandler) {
-        ObjectNode scale = ApplyHandler.parseConfig(resourceRequest);
+    ApiResponse.Buffered apply(ResourceRequest request, ApplyHandler applyHandler) {
+        ObjectNode scale = ApplyHandler.parseConfig(request);
         if (!scale.path("apiVersion").asText().equals("autoscaling/v1")
                 || !scale.path("kind").asText().equals("Scale")) {
             throw ApiErrors.badRequest("the applied object must be a Scale of autoscaling/v1");
@@ -96,51 +86,49 @@ final class ScaleHandler {
                 "metadata",
                 MetadataRules.objectField(scale, "metadata")
                         .retain("name", "namespace", "uid", "resourceVersion"));
-        MetadataRules.reconcileWithPath(resourceRequest, resourceRequest.name(), config);
+        MetadataRules.reconcileWithPath(request, request.name(), config);
         if (scale.path("spec").hasNonNull("replicas")) {
-            setReplicas(resourceRequest, config, scale);
+            setReplicas(request, config, scale);
         }
-        ApplyHandler.Result result =
-                applyHandler.applyWithRetry(resourceRequest, config, List.of());
-        return ApiResponse.json(200, scaleOf(resourceRequest, result.object().render()))
+        WriteResult result = applyHandler.applyWithRetry(request, config, List.of());
+        return ApiResponse.json(200, scaleOf(request, result.object().render()))
                 .withWarnings(result.warnings());
     }
 
     /** Handles a {@code PUT} of the Scale. */
-    ApiResponse.Buffered replace(ResourceRequest resourceRequest) {
-        ObjectNode body = RequestBodyParser.parseObject(resourceRequest.request());
-        return update(resourceRequest, current -> body);
+    ApiResponse.Buffered replace(ResourceRequest request) {
+        ObjectNode body = RequestBodyParser.parseObject(request.request());
+        return update(request, current -> body);
     }
 
-    private static int parseReplicas(ResourceRequest resourceRequest, JsonNode replicas) {
+    private static int parseReplicas(ResourceRequest request, JsonNode replicas) {
         if (replicas.isMissingNode() || replicas.isNull()) {
             return 0;
         }
         if (!replicas.isInt() || replicas.intValue() < 0) {
-            throw invalid(resourceRequest, replicas + ": must be a non-negative integer");
+            throw invalid(request, replicas + ": must be a non-negative integer");
         }
         return replicas.intValue();
     }
 
-    private static ApiException invalid(ResourceRequest resourceRequest, String message) {
+    private static ApiException invalid(ResourceRequest request, String message) {
         return ApiErrors.invalid(
                 "autoscaling",
                 "Scale",
-                resourceRequest.name(),
+                request.name(),
                 List.of(StatusCause.invalid("spec.replicas", message)));
     }
 
     /** Writes the replica count of a Scale into its parent. */
-    static void setReplicas(ResourceRequest resourceRequest, ObjectNode parent, JsonNode scale) {
+    static void setReplicas(ResourceRequest request, ObjectNode parent, JsonNode scale) {
         putAtPath(
                 parent,
-                splitPath(resourceRequest.kind().scale().orElseThrow().specReplicas()),
-                parseReplicas(resourceRequest, scale.path("spec").path("replicas")));
+                splitPath(request.kind().scale().orElseThrow().specReplicas()),
+                parseReplicas(request, scale.path("spec").path("replicas")));
     }
 
-    static ObjectNode scaleOf(ResourceRequest resourceRequest, Document object) {
-        ServedKind.ScalePaths paths =
-                resourceRequest.kind().scale().orElseThrow(ApiErrors::pathNotFound);
+    static ObjectNode scaleOf(ResourceRequest request, Document object) {
+        ServedKind.ScalePaths paths = request.kind().scale().orElseThrow(ApiErrors::pathNotFound);
         ObjectNode scale = ResponseJson.newTypedObject("autoscaling/v1", "Scale");
         ObjectNode metadata = (ObjectNode) scale.get("metadata");
         for (String field :

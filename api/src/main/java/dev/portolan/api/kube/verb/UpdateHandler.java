@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.api.body.RequestBodyParser;
 import dev.portolan.api.defaults.AuthoredForm;
 import dev.portolan.api.defaults.KindDefaults;
-import dev.portolan.api.kube.table.ObjectRenderer;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiResponse;
@@ -20,7 +19,6 @@ import dev.portolan.model.resource.StoredObject;
 
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -49,28 +47,17 @@ final class UpdateHandler {
     }
 
     /** Replaces an object or its status with the request body. */
-    ApiResponse.Buffered replace(ResourceRequest resourceRequest) {
-        ObjectNode body = RequestBodyParser.parseObject(resourceRequest.request());
+    ApiResponse.Buffered replace(ResourceRequest request) {
+        ObjectNode body = RequestBodyParser.parseObject(request.request());
         return update(
-                resourceRequest,
-                ObjectMutation.of(_ -> body.deepCopy(), _ -> ExplicitFields.ofReplacement(body)));
+                request,
+                new ObjectMutation(_ -> body.deepCopy(), _ -> ExplicitFields.ofReplacement(body)));
     }
 
     /** Applies a mutation and responds with the updated object. */
-    ApiResponse.Buffered update(ResourceRequest resourceRequest, ObjectMutation mutation) {
-        Result result = updateWithRetry(resourceRequest, mutation);
-        return ApiResponse.json(
-                        200,
-                        ObjectRenderer.of(
-                                        resourceRequest.requestedKind(),
-                                        resourceRequest.request(),
-                                        clock.instant())
-                                .render(result.object()))
-                .withWarnings(result.warnings());
+    ApiResponse.Buffered update(ResourceRequest request, ObjectMutation mutation) {
+        return updateWithRetry(request, mutation).toResponse(request, clock.instant());
     }
-
-    /** The updated object, with warnings for the client. */
-    record Result(StoredObject object, List<String> warnings) {}
 
     /**
      * Applies a mutation, and recomputes it after a concurrent write.
@@ -78,19 +65,19 @@ final class UpdateHandler {
      * @throws ApiException 404 if the object does not exist, 409 on a conflict, or an error from
      *     the mutation or from admission
      */
-    Result updateWithRetry(ResourceRequest resourceRequest, ObjectMutation mutation) {
-        ResourceKey key = resourceRequest.key();
-        for (int attempt = resourceRequest.isDryRun() ? 1 : 0;
+    WriteResult updateWithRetry(ResourceRequest request, ObjectMutation mutation) {
+        ResourceKey key = request.key();
+        for (int attempt = request.isDryRun() ? 1 : 0;
                 attempt < OptimisticStore.MAX_ATTEMPTS;
                 attempt++) {
             StoredObject current =
                     store.readForAttempt(key, attempt)
-                            .map(stored -> CustomResourceRules.forUpdate(resourceRequest, stored))
+                            .map(stored -> CustomResourceRules.forUpdate(request, stored))
                             .orElseThrow(() -> ApiErrors.notFound(key));
             ObjectNode served = current.render().mutableCopy();
-            KindDefaults.addTo(resourceRequest.kind(), served);
-            ObjectNode desired = mutation.apply(resourceRequest.conversion().toRequested(served));
-            MetadataRules.reconcileWithPath(resourceRequest, resourceRequest.name(), desired);
+            KindDefaults.addTo(request.kind(), served);
+            ObjectNode desired = mutation.change().apply(request.conversion().toRequested(served));
+            MetadataRules.reconcileWithPath(request, request.name(), desired);
             String expectedVersion = desired.path("metadata").path("resourceVersion").asText();
             if (!expectedVersion.isEmpty()
                     && !expectedVersion.equals(current.revision().toString())) {
@@ -100,8 +87,8 @@ final class UpdateHandler {
                 }
                 throw ApiErrors.staleResourceVersion(key);
             }
-            Optional<Result> result =
-                    tryUpdate(resourceRequest, current, desired, mutation.explicitFields(desired));
+            Optional<WriteResult> result =
+                    tryUpdate(request, current, desired, mutation.explicitFields().apply(desired));
             if (result.isPresent()) {
                 return result.get();
             }
@@ -109,34 +96,28 @@ final class UpdateHandler {
         throw ApiErrors.staleResourceVersion(key);
     }
 
-    private Optional<Result> tryUpdate(
-            ResourceRequest resourceRequest,
-            StoredObject current,
-            ObjectNode desired,
-            JsonNode explicit) {
+    private Optional<WriteResult> tryUpdate(
+            ResourceRequest request, StoredObject current, ObjectNode desired, JsonNode explicit) {
         Instant now = clock.instant();
         AdmissionPipeline.Decoded decoded =
-                AdmissionPipeline.decode(
-                        resourceRequest.requestedKind(), desired, resourceRequest.request());
+                AdmissionPipeline.decode(request.requestedKind(), desired, request.request());
         ObjectNode authored =
                 AuthoredForm.of(
-                        resourceRequest.kind(),
+                        request.kind(),
                         current.content(),
-                        resourceRequest.conversion().toStored(decoded.object()),
+                        request.conversion().toStored(decoded.object()),
                         explicit);
-        authored = dynamicAdmission.mutate(resourceRequest, authored, Optional.of(current));
+        authored = dynamicAdmission.mutate(request, authored, Optional.of(current));
         ObjectNode next =
-                MetadataRules.prepareForUpdate(
-                        resourceRequest, current.key(), current.content(), authored);
-        KindNormalizer.normalize(resourceRequest.kind(), next);
+                MetadataRules.prepareForUpdate(request, current.key(), current.content(), authored);
+        KindNormalizer.normalize(request.kind(), next);
         AdmittedObject admitted =
-                pipeline.admit(
-                        resourceRequest, next, Optional.of(current.content()), decoded.warnings());
+                pipeline.admit(request, next, Optional.of(current.content()), decoded.warnings());
         Document withManagedFields =
                 ManagedFieldsUpdater.recordUpdate(
-                        resourceRequest, Optional.of(current.content()), admitted.content(), now);
-        return persist(resourceRequest, current, withManagedFields)
-                .map(object -> new Result(object, admitted.warnings()));
+                        request, Optional.of(current.content()), admitted.content(), now);
+        return persist(request, current, withManagedFields)
+                .map(object -> new WriteResult(200, object, admitted.warnings()));
     }
 
     /**
@@ -147,11 +128,11 @@ final class UpdateHandler {
      * @return empty if a concurrent write came first
      */
     Optional<StoredObject> persist(
-            ResourceRequest resourceRequest, StoredObject current, Document admitted) {
-        Document next = VersionConversion.stored(resourceRequest.kind(), admitted);
+            ResourceRequest request, StoredObject current, Document admitted) {
+        Document next = VersionConversion.stored(request.kind(), admitted);
         ObjectLimits.check(next.node());
-        dynamicAdmission.validate(resourceRequest, admitted, Optional.of(current));
-        if (resourceRequest.isDryRun()) {
+        dynamicAdmission.validate(request, admitted, Optional.of(current));
+        if (request.isDryRun()) {
             return Optional.of(
                     DryRunResult.record(
                             new StoredObject(

@@ -74,14 +74,8 @@ public final class VerbDispatcher {
                                 new OverriddenCopyCheck(authorizer, dynamic)),
                         translation);
         this.readHandler = new ReadHandler(store, clock);
-        this.createHandler =
-                new CreateHandler(
-                        access,
-                        pipeline,
-                        dynamic,
-                        new NamespaceLifecycleCheck(access),
-                        clock,
-                        random);
+        this.createHandler = new CreateHandler(access, pipeline, dynamic, clock, random);
+
         this.updateHandler = new UpdateHandler(access, namespaceDeleter, pipeline, dynamic, clock);
         this.scaleHandler = new ScaleHandler(access, updateHandler);
         this.patchHandler =
@@ -136,13 +130,12 @@ public final class VerbDispatcher {
      * @throws dev.portolan.model.resource.StoreException if the store fails
      */
     public ApiResponse handle(ResourceRequest resourceRequest) {
-        rbacAuthorizer.require(resourceRequest.request().caller(), resourceRequest.accessRequest());
+        rbacAuthorizer.require(resourceRequest.caller(), resourceRequest.accessRequest());
         requireKnownSubresource(resourceRequest);
         // Reject an unsupported Accept header before the write, not after it.
         var _ = ResponseFormat.negotiate(resourceRequest.request());
         if (mayCreate(resourceRequest)) {
-            translation.beforeCreate(
-                    resourceRequest.request().caller(), resourceRequest.namespace());
+            translation.beforeCreate(resourceRequest.caller(), resourceRequest.namespace());
         }
         return CustomResourceRules.serve(
                 resourceRequest,
@@ -159,8 +152,7 @@ public final class VerbDispatcher {
      * @throws ApiException if the object would be rejected
      */
     public Document dryRunCreate(ResourceRequest resourceRequest, ObjectNode object) {
-        rbacAuthorizer.require(
-                resourceRequest.request().caller(), resourceRequest.accessRequest("create"));
+        rbacAuthorizer.require(resourceRequest.caller(), resourceRequest.accessRequest("create"));
         return createHandler.dryRunCreate(resourceRequest, object);
     }
 
@@ -182,7 +174,7 @@ public final class VerbDispatcher {
     }
 
     private ApiResponse handleCollection(ResourceRequest resourceRequest) {
-        return switch (resourceRequest.request().method()) {
+        return switch (resourceRequest.method()) {
             case "GET" -> readHandler.list(resourceRequest);
             case "POST" -> createHandler.create(resourceRequest);
             case "DELETE" -> deleteHandler.deleteCollection(resourceRequest);
@@ -191,8 +183,8 @@ public final class VerbDispatcher {
     }
 
     private ApiResponse.Buffered handleObject(ResourceRequest resourceRequest) {
-        boolean isScale = resourceRequest.subresource().equals("scale");
-        return switch (resourceRequest.request().method()) {
+        boolean isScale = resourceRequest.isScale();
+        return switch (resourceRequest.method()) {
             case "GET" ->
                     isScale ? scaleHandler.get(resourceRequest) : readHandler.get(resourceRequest);
             case "PUT" ->

@@ -54,7 +54,7 @@ final class DryRunHandler {
             throws InterruptedException {
         if (!request.request().query().containsKey("dryRun")
                 || !request.subresource().isEmpty()
-                || request.request().method().equals("DELETE")) {
+                || request.method().equals("DELETE")) {
             return stored.get();
         }
         DryRunResult result = DryRunResult.of(stored);

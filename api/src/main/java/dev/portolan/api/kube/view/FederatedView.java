@@ -77,7 +77,7 @@ public final class FederatedView implements ResourceInterceptor, AutoCloseable {
             ResourceRequest request, boolean isWatch, Supplier<ApiResponse> stored)
             throws InterruptedException {
         ResourceType type = request.kind().type();
-        boolean isRead = request.request().method().equals("GET");
+        boolean isRead = request.method().equals("GET");
         boolean isViewOnly = request.kind().origin() == ServedKind.Origin.VIEW;
         if (type.equals(ResourceType.PODS) && MemberPodHandler.isStream(request.subresource())) {
             return pods.stream(request);

@@ -2,6 +2,7 @@ package dev.portolan.api.kube.view;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
@@ -43,9 +44,6 @@ final class MemberDirectory {
     }
 
     private static boolean isReady(StoredObject member) {
-        return member.content().items("status", "conditions").stream()
-                .anyMatch(condition ->
-                        condition.path("type").asText().equals(MemberCluster.READY)
-                                && condition.path("status").asText().equals("True"));
+        return ObjectFields.conditionStatus(member.content(), MemberCluster.READY).equals("True");
     }
 }

@@ -1,6 +1,5 @@
 package dev.portolan.api.kube.view;
 
-import dev.portolan.api.kube.table.ObjectRenderer;
 import dev.portolan.api.kube.verb.ReadHandler;
 import dev.portolan.api.kube.verb.ResourceRequest;
 import dev.portolan.api.protocol.ApiResponse;
@@ -12,6 +11,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.WorkloadRef;
 
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -84,7 +84,7 @@ final class MemberEventHandler {
                     .forEach(items::add);
             warnings.addAll(view.warnings());
         }
-        return ObjectRenderer.of(request.requestedKind(), request.request(), clock.instant())
+        return request.renderer(clock.instant())
                 .renderList(
                         new ListPage(
                                 own.value().revision(),
@@ -126,33 +126,19 @@ final class MemberEventHandler {
                 && involvedKind.equals(subject.getOrDefault("kind", involvedKind))) {
             return Optional.of(retarget(entry, subject, event.text("message")));
         }
-        return origin.template()
-                .filter(template ->
-                        template.name().equals(name)
-                                && template.kind()
-                                        .equals(subject.getOrDefault("kind", template.kind()))
-                                && event.text("type").equals("Warning"))
-                .map(template -> {
-                    Map<String, String> target =
-                            new HashMap<>(
-                                    Map.of(
-                                            "apiVersion",
-                                            template.apiVersion(),
-                                            "kind",
-                                            template.kind(),
-                                            "fieldPath",
-                                            ""));
-                    target.putAll(subject);
-                    return retarget(
-                            entry,
-                            target,
-                            "Member %s, %s %s: %s"
-                                    .formatted(
-                                            origin.member(),
-                                            involvedKind,
-                                            involvedName,
-                                            event.text("message")));
-                });
+        WorkloadRef template = origin.template().orElse(null);
+        if (template == null
+                || !template.name().equals(name)
+                || !template.kind().equals(subject.getOrDefault("kind", template.kind()))
+                || !event.text("type").equals("Warning")) {
+            return Optional.empty();
+        }
+        Map<String, String> target = new HashMap<>(subject);
+        target.putIfAbsent("apiVersion", template.apiVersion());
+        target.putIfAbsent("kind", template.kind());
+        target.putIfAbsent("fieldPath", "");
+        String source = "Member %s, %s %s: ".formatted(origin.member(), involvedKind, involvedName);
+        return Optional.of(retarget(entry, target, source + event.text("message")));
     }
 
     private static String stripMember(String name) {

@@ -88,7 +88,7 @@ final class MemberPodHandler {
     ApiResponse stream(ResourceRequest request) throws InterruptedException {
         boolean isLog = request.subresource().equals("log");
         Predicate<ViewEntry> visible = access.require(request, isLog ? "get" : "create");
-        String method = request.request().method();
+        String method = request.method();
         if (!method.equals("GET") && (isLog || !method.equals("POST"))) {
             throw ApiErrors.methodNotAllowed();
         }
@@ -139,7 +139,7 @@ final class MemberPodHandler {
      */
     Optional<ApiResponse> write(ResourceRequest request) throws InterruptedException {
         boolean deletesPod =
-                request.request().method().equals("DELETE")
+                request.method().equals("DELETE")
                         && request.kind().type().equals(ResourceType.PODS)
                         && request.subresource().isEmpty();
         if (request.name().isEmpty()
@@ -204,22 +204,16 @@ final class MemberPodHandler {
         if (!members.isReady(pod.member())) {
             throw ViewErrors.unavailable(ViewErrors.notReady(pod.member()));
         }
-        return ports.objects()
-                .get(pod.member(), pod.key())
-                .filter(live ->
-                        visible.test(
-                                new ViewEntry(
-                                        new StoredObject(
-                                                pod.key(),
-                                                Revision.ZERO,
-                                                Revision.ZERO,
-                                                live.content()),
-                                        Optional.of(
-                                                new ViewEntry.Origin(
-                                                        pod.member(),
-                                                        pod.key(),
-                                                        live.template())))))
-                .orElseThrow(() -> ApiErrors.notFound(request.key()));
+        MemberObject live =
+                ports.objects()
+                        .get(pod.member(), pod.key())
+                        .orElseThrow(() -> ApiErrors.notFound(request.key()));
+        StoredObject object = StoredObject.derived(pod.key(), Revision.ZERO, live.content());
+        var origin = new ViewEntry.Origin(pod.member(), pod.key(), live.template());
+        if (!visible.test(new ViewEntry(object, Optional.of(origin)))) {
+            throw ApiErrors.notFound(request.key());
+        }
+        return live;
     }
 
     /** Names the user, whom the member's audit log knows only as Portolan. */
@@ -228,7 +222,7 @@ final class MemberPodHandler {
         LOG.info(
                 "event=member-pod-{} user=\"{}\" member={} pod={}/{}",
                 act,
-                request.request().caller().user(),
+                request.caller().user(),
                 member,
                 pod.namespace(),
                 pod.name());

@@ -29,8 +29,8 @@ final class ViewAccess {
      * @throws ApiException 403 if RBAC denies the verb
      */
     Predicate<ViewEntry> require(ResourceRequest request, String verb) {
-        authorizer.require(request.request().caller(), request.accessRequest(verb));
-        return visibleTo(request.request().caller());
+        authorizer.require(request.caller(), request.accessRequest(verb));
+        return visibleTo(request.caller());
     }
 
     Predicate<ViewEntry> visibleTo(UserIdentity caller) {
@@ -51,7 +51,7 @@ final class ViewAccess {
      * @throws ApiException 403 without the verb {@code place} on the member
      */
     void requirePlace(ResourceRequest request, ClusterName member) {
-        UserIdentity caller = request.request().caller();
+        UserIdentity caller = request.caller();
         if (!authorizer.placePermission(caller, request.namespace()).allows(member)
                 && !authorizer.placePermission(caller, Namespace.SYSTEM).allows(member)) {
             throw ApiErrors.forbidden(

@@ -224,19 +224,19 @@ final class ViewReadHandler {
                         resolve(cache, key, visible)
                                 .filter(entry -> entry.object().key().equals(key))
                                 .isEmpty());
-        return entry ->
-                Optional.of(entry)
-                        .filter(visible)
-                        .map(_ ->
-                                shortKey.filter(key ->
-                                                entry.origin()
-                                                        .filter(origin ->
-                                                                origin.key().equals(key)
-                                                                        && origin
-                                                                                .answersToShortName())
-                                                        .isPresent())
-                                        .map(key -> entry.named(key.name()))
-                                        .orElse(entry.object()));
+        return entry -> {
+            if (!visible.test(entry)) {
+                return Optional.empty();
+            }
+            Optional<ResourceKey> alias =
+                    entry.origin()
+                            .filter(ViewEntry.Origin::answersToShortName)
+                            .map(ViewEntry.Origin::key);
+            return Optional.of(
+                    shortKey.isPresent() && shortKey.equals(alias)
+                            ? entry.named(shortKey.get().name())
+                            : entry.object());
+        };
     }
 
     private static ResourceList select(ViewCache.Snapshot snapshot, ViewCache.Lens lens) {

@@ -34,11 +34,7 @@ final class WatchEncoder {
         // Ages count from the event, and not from the start of the watch.
         ObjectRenderer current =
                 renderer.format() == ResponseFormat.TABLE
-                        ? new ObjectRenderer(
-                                renderer.kind(),
-                                renderer.format(),
-                                renderer.includeObject(),
-                                clock.instant())
+                        ? renderer.withNow(clock.instant())
                         : renderer;
         byte[] body = current.encodeAt(object, revision, !columnsSent);
         columnsSent = true;
