@@ -42,9 +42,9 @@ public final class ProtobufBody {
                     BoundedProtobufParser.parse(
                             ProtobufKinds.ENVELOPE,
                             ByteString.copyFrom(body, MAGIC.length, body.length - MAGIC.length));
-            Message type = (Message) field(envelope, "typeMeta");
-            String apiVersion = (String) field(type, "apiVersion");
-            String kind = (String) field(type, "kind");
+            Message type = (Message) ProtobufToJson.field(envelope, "typeMeta");
+            String apiVersion = (String) ProtobufToJson.field(type, "apiVersion");
+            String kind = (String) ProtobufToJson.field(type, "kind");
             Descriptor descriptor =
                     ProtobufKinds.find(apiVersion, kind)
                             .orElseThrow(() ->
@@ -57,14 +57,11 @@ public final class ProtobufBody {
             ObjectNode object =
                     ProtobufToJson.toObject(
                             BoundedProtobufParser.parse(
-                                    descriptor, (ByteString) field(envelope, "raw")));
+                                    descriptor,
+                                    (ByteString) ProtobufToJson.field(envelope, "raw")));
             return object.put("apiVersion", apiVersion).put("kind", kind);
         } catch (IOException | DateTimeException | ArithmeticException e) {
             throw ApiErrors.badRequest("the body does not parse: " + e.getMessage());
         }
-    }
-
-    private static Object field(Message message, String name) {
-        return message.getField(message.getDescriptorForType().findFieldByName(name));
     }
 }

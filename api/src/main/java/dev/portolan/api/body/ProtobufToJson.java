@@ -228,7 +228,7 @@ final class ProtobufToJson {
         }
     }
 
-    private static Object field(Message message, String name) {
+    static Object field(Message message, String name) {
         return message.getField(message.getDescriptorForType().findFieldByName(name));
     }
 }

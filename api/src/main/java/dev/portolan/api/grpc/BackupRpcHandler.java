@@ -1,7 +1,5 @@
 package dev.portolan.api.grpc;
 
-import com.google.protobuf.Descriptors;
-
 import dev.portolan.api.grpc.v1.BackupServiceGrpcService;
 import dev.portolan.api.grpc.v1.CreateBackupRequest;
 import dev.portolan.api.grpc.v1.CreateBackupResponse;
@@ -10,8 +8,6 @@ import dev.portolan.model.control.BackupSource;
 import dev.portolan.model.resource.StoreException;
 
 import io.vertx.core.Vertx;
-import io.vertx.grpc.common.ServiceName;
-import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.GrpcServerRequest;
 import io.vertx.grpc.server.Service;
 
@@ -25,7 +21,7 @@ import java.util.concurrent.Semaphore;
  * The gRPC {@code BackupService}. Streams one backup at a time, at the pace at which the client
  * reads it.
  */
-final class BackupRpcHandler implements Service {
+final class BackupRpcHandler {
     private static final Logger LOG = LoggerFactory.getLogger(BackupRpcHandler.class);
 
     private final Vertx vertx;
@@ -46,19 +42,12 @@ final class BackupRpcHandler implements Service {
         this.callExecutor = callExecutor;
     }
 
-    @Override
-    public ServiceName name() {
-        return BackupServiceGrpcService.SERVICE_NAME;
-    }
-
-    @Override
-    public Descriptors.ServiceDescriptor descriptor() {
-        return BackupServiceGrpcService.SERVICE_DESCRIPTOR;
-    }
-
-    @Override
-    public void bind(GrpcServer server) {
-        server.callHandler(BackupServiceGrpcService.CreateBackup, this::createBackup);
+    Service service() {
+        return Service.service(
+                        BackupServiceGrpcService.SERVICE_NAME,
+                        BackupServiceGrpcService.SERVICE_DESCRIPTOR)
+                .bind(BackupServiceGrpcService.CreateBackup, this::createBackup)
+                .build();
     }
 
     private void createBackup(GrpcServerRequest<CreateBackupRequest, CreateBackupResponse> call) {

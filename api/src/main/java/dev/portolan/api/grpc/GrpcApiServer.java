@@ -96,15 +96,15 @@ public final class GrpcApiServer implements AutoCloseable {
                         endpoint.tracer(),
                         handlerThreads,
                         reauthorizeInterval);
-        grpc.addService(new PlacementRpcHandler(placements, callExecutor));
-        grpc.addService(new NodeRpcHandler(cluster, callExecutor));
-        grpc.addService(new ReplicaRpcHandler(vertx, store, callExecutor));
+        grpc.addService(new PlacementRpcHandler(placements, callExecutor).service());
+        grpc.addService(new NodeRpcHandler(cluster, callExecutor).service());
+        grpc.addService(new ReplicaRpcHandler(vertx, store, callExecutor).service());
         ExecutorService backupThreads =
                 Executors.newThreadPerTaskExecutor(
                         Thread.ofPlatform().daemon().name("grpc-backup-", 0).factory());
         grpc.addService(
-                new BackupRpcHandler(
-                        vertx, backupSource, callExecutor.withExecutor(backupThreads)));
+                new BackupRpcHandler(vertx, backupSource, callExecutor.withExecutor(backupThreads))
+                        .service());
         grpc.addService(
                 HealthService.create(vertx)
                         .register("", () -> Future.succeededFuture(isReady.getAsBoolean()))

@@ -15,6 +15,7 @@ import dev.portolan.model.resource.StoreException;
 
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.grpc.server.GrpcServerRequest;
 
@@ -87,7 +88,12 @@ final class GrpcCallExecutor {
     }
 
     /** Serves a unary call. */
-    <Q extends Message, A extends MessageLite> void unary(
+    <Q extends Message, A extends MessageLite> Handler<GrpcServerRequest<Q, A>> unary(
+            UnaryHandler<Q, A> handler) {
+        return call -> serveUnary(call, handler);
+    }
+
+    private <Q extends Message, A extends MessageLite> void serveUnary(
             GrpcServerRequest<Q, A> call, UnaryHandler<Q, A> handler) {
         Context context = vertx.getOrCreateContext();
         onRequest(
@@ -205,8 +211,7 @@ final class GrpcCallExecutor {
 
     private static void requireSmallRequest(Message request) {
         if (request.getSerializedSize() > MAX_WATCH_REQUEST_BYTES) {
-            throw new RpcException(
-                    RpcException.Reason.INVALID,
+            throw RpcException.invalid(
                     "a watch request must have at most " + MAX_WATCH_REQUEST_BYTES + " bytes");
         }
     }

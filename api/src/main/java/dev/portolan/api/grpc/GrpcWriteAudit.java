@@ -51,15 +51,8 @@ record GrpcWriteAudit(
     }
 
     private RequestAudit begin(ResourceRequest request) {
-        String path =
-                (request.kind().group().isEmpty() ? "/api/" : "/apis/")
-                        + request.kind().apiVersion()
-                        + (request.namespace().isNone() ? "" : "/namespaces/" + request.namespace())
-                        + "/"
-                        + request.kind().plural()
-                        + "/"
-                        + URLEncoder.encode(request.name(), StandardCharsets.UTF_8)
-                                .replace("+", "%20");
+        String name = URLEncoder.encode(request.name(), StandardCharsets.UTF_8).replace("+", "%20");
+        String path = request.kind().pathOf(request.key(name));
         return log.begin(
                 new AuditedRequest(
                         request.request().method(),

@@ -53,8 +53,7 @@ final class ManifestWriter {
     ServedKind resolveKind(String apiVersion, String kind) {
         return kinds.byKind(apiVersion, kind)
                 .orElseThrow(() ->
-                        new RpcException(
-                                RpcException.Reason.INVALID,
+                        RpcException.invalid(
                                 "no kind " + kind + " is served in \"" + apiVersion + "\""));
     }
 
@@ -69,6 +68,11 @@ final class ManifestWriter {
         // An apply that creates the object ignores the resourceVersion.
         object.withObject("/metadata").remove("resourceVersion");
         return translateErrors(() -> verbs.dryRunCreate(resourceRequest, object));
+    }
+
+    /** Stores an object by server-side apply, and returns the result. */
+    Document apply(ObjectNode object, UserIdentity caller, String fieldManager) {
+        return execute(applyRequest(object, caller, fieldManager, false));
     }
 
     /**
@@ -119,22 +123,14 @@ final class ManifestWriter {
         Namespace manifestNamespace =
                 Namespace.of(object.path("metadata").path("namespace").asText());
         if (name.isEmpty()) {
-            throw new RpcException(RpcException.Reason.INVALID, "metadata.name is missing");
+            throw RpcException.invalid("metadata.name is missing");
         }
         Namespace namespace =
                 !kind.namespaced()
                         ? Namespace.NONE
                         : manifestNamespace.isNone() ? DEFAULT_NAMESPACE : manifestNamespace;
         Map<String, List<String>> query =
-                dryRun
-                        ? Map.of(
-                                "fieldManager",
-                                List.of(fieldManager),
-                                "force",
-                                List.of("true"),
-                                "dryRun",
-                                List.of("All"))
-                        : Map.of("fieldManager", List.of(fieldManager), "force", List.of("true"));
+                Map.of("fieldManager", List.of(fieldManager), "force", List.of("true"));
         ApiRequest request =
                 new ApiRequest(
                         "PATCH",
@@ -145,7 +141,12 @@ final class ManifestWriter {
                         fieldManager,
                         object.toString().getBytes(StandardCharsets.UTF_8),
                         caller);
-        return new ResourceRequest(kind, namespace, name, "", request);
+        return new ResourceRequest(
+                kind,
+                namespace,
+                name,
+                "",
+                dryRun ? request.withParameter("dryRun", "All") : request);
     }
 
     /**
@@ -157,8 +158,7 @@ final class ManifestWriter {
         try {
             return RequestBodyParser.parseYamlObject(manifest.getBytes(StandardCharsets.UTF_8));
         } catch (ApiException e) {
-            throw new RpcException(
-                    RpcException.Reason.INVALID,
+            throw RpcException.invalid(
                     e.status().message().replaceFirst("^the body", "the manifest"));
         }
     }

@@ -8,8 +8,6 @@ import dev.portolan.model.control.ControlCluster.Refused;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
 
-import java.util.function.Supplier;
-
 /**
  * Conversions between the control cluster model and the protobuf messages of {@code NodeService}.
  */
@@ -22,7 +20,7 @@ final class NodeProtos {
      * @throws RpcException if the name is invalid
      */
     static NodeName parseName(String text) {
-        return validated(() -> new NodeName(text));
+        return RpcException.validated(() -> new NodeName(text));
     }
 
     /**
@@ -32,7 +30,8 @@ final class NodeProtos {
      */
     static NodeAddress parseAddress(AddNodeRequest request) {
         NodeName name = parseName(request.getName());
-        return validated(() -> new NodeAddress(name, request.getHost(), request.getPort()));
+        return RpcException.validated(
+                () -> new NodeAddress(name, request.getHost(), request.getPort()));
     }
 
     static ControlNode toProto(Node node) {
@@ -65,13 +64,5 @@ final class NodeProtos {
                     case UNSAFE -> RpcException.Reason.UNSAFE;
                 };
         return new RpcException(reason, refused.message());
-    }
-
-    private static <T> T validated(Supplier<T> constructor) {
-        try {
-            return constructor.get();
-        } catch (IllegalArgumentException e) {
-            throw new RpcException(RpcException.Reason.INVALID, String.valueOf(e.getMessage()));
-        }
     }
 }

@@ -1,7 +1,5 @@
 package dev.portolan.api.grpc;
 
-import com.google.protobuf.Descriptors;
-
 import dev.portolan.api.grpc.v1.AddNodeRequest;
 import dev.portolan.api.grpc.v1.AddNodeResponse;
 import dev.portolan.api.grpc.v1.ListNodesResponse;
@@ -17,8 +15,6 @@ import dev.portolan.model.control.ControlCluster.Outcome;
 import dev.portolan.model.control.ControlCluster.Refused;
 import dev.portolan.model.control.NodeName;
 
-import io.vertx.grpc.common.ServiceName;
-import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.Service;
 
 import org.slf4j.Logger;
@@ -32,7 +28,7 @@ import java.util.function.Supplier;
  * leadership. Every call requires {@code system:masters}, because a membership change can take down
  * the control cluster.
  */
-final class NodeRpcHandler implements Service {
+final class NodeRpcHandler {
     private static final Logger LOG = LoggerFactory.getLogger(NodeRpcHandler.class);
 
     private final ControlCluster cluster;
@@ -43,28 +39,17 @@ final class NodeRpcHandler implements Service {
         this.callExecutor = callExecutor;
     }
 
-    @Override
-    public ServiceName name() {
-        return NodeServiceGrpcService.SERVICE_NAME;
-    }
-
-    @Override
-    public Descriptors.ServiceDescriptor descriptor() {
-        return NodeServiceGrpcService.SERVICE_DESCRIPTOR;
-    }
-
-    @Override
-    public void bind(GrpcServer server) {
-        server.callHandler(
-                NodeServiceGrpcService.ListNodes,
-                call -> callExecutor.unary(call, (request, identity) -> list(identity)));
-        server.callHandler(
-                NodeServiceGrpcService.AddNode, call -> callExecutor.unary(call, this::add));
-        server.callHandler(
-                NodeServiceGrpcService.RemoveNode, call -> callExecutor.unary(call, this::remove));
-        server.callHandler(
-                NodeServiceGrpcService.TransferLeadership,
-                call -> callExecutor.unary(call, this::transfer));
+    Service service() {
+        return Service.service(
+                        NodeServiceGrpcService.SERVICE_NAME,
+                        NodeServiceGrpcService.SERVICE_DESCRIPTOR)
+                .bind(
+                        NodeServiceGrpcService.ListNodes,
+                        callExecutor.unary((_, identity) -> list(identity)))
+                .bind(NodeServiceGrpcService.AddNode, callExecutor.unary(this::add))
+                .bind(NodeServiceGrpcService.RemoveNode, callExecutor.unary(this::remove))
+                .bind(NodeServiceGrpcService.TransferLeadership, callExecutor.unary(this::transfer))
+                .build();
     }
 
     private ListNodesResponse list(UserIdentity caller) {

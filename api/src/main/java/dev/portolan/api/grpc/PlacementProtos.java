@@ -44,8 +44,7 @@ final class PlacementProtos {
      */
     static WorkloadRef convertReference(WorkloadReference message) {
         if (message.getKind().isEmpty() || message.getName().isEmpty()) {
-            throw new RpcException(
-                    RpcException.Reason.INVALID,
+            throw RpcException.invalid(
                     "a workload reference needs a kind and a name, such as Deployment frontend");
         }
         return new WorkloadRef(
@@ -61,11 +60,7 @@ final class PlacementProtos {
      * @throws RpcException if the name is invalid
      */
     static ClusterName clusterName(String name) {
-        try {
-            return new ClusterName(name);
-        } catch (IllegalArgumentException e) {
-            throw new RpcException(RpcException.Reason.INVALID, String.valueOf(e.getMessage()));
-        }
+        return RpcException.validated(() -> new ClusterName(name));
     }
 
     static ExplainResponse toExplainResponse(PlacementOperations.Explanation explanation) {
@@ -161,9 +156,7 @@ final class PlacementProtos {
                             message.getScaled().getReplicas());
             case APPLIED_MANIFEST -> dryRunApply.apply(message.getAppliedManifest());
             case WHAT_NOT_SET ->
-                    throw new RpcException(
-                            RpcException.Reason.INVALID,
-                            "a supposition is empty; set one of its fields");
+                    throw RpcException.invalid("a supposition is empty; set one of its fields");
         };
     }
 

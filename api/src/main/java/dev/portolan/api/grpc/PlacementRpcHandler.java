@@ -1,7 +1,5 @@
 package dev.portolan.api.grpc;
 
-import com.google.protobuf.Descriptors;
-
 import dev.portolan.api.grpc.v1.DrainRequest;
 import dev.portolan.api.grpc.v1.DrainResponse;
 import dev.portolan.api.grpc.v1.ExplainRequest;
@@ -18,8 +16,6 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.workload.WorkloadRef;
 
-import io.vertx.grpc.common.ServiceName;
-import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.Service;
 
 import java.util.Optional;
@@ -28,7 +24,7 @@ import java.util.Optional;
  * The gRPC {@code PlacementService}. Binds each method to {@link PlacementOperations} and converts
  * the messages.
  */
-final class PlacementRpcHandler implements Service {
+final class PlacementRpcHandler {
 
     private final PlacementOperations operations;
     private final GrpcCallExecutor callExecutor;
@@ -39,43 +35,26 @@ final class PlacementRpcHandler implements Service {
         this.callExecutor = callExecutor;
     }
 
-    @Override
-    public ServiceName name() {
-        return PlacementServiceGrpcService.SERVICE_NAME;
-    }
-
-    @Override
-    public Descriptors.ServiceDescriptor descriptor() {
-        return PlacementServiceGrpcService.SERVICE_DESCRIPTOR;
-    }
-
-    @Override
-    public void bind(GrpcServer server) {
-        server.callHandler(
-                PlacementServiceGrpcService.Place, call -> callExecutor.unary(call, this::place));
-        server.callHandler(
-                PlacementServiceGrpcService.Explain,
-                call -> callExecutor.unary(call, this::explain));
-        server.callHandler(
-                PlacementServiceGrpcService.WhatIf,
-                call -> callExecutor.unary(call, operations::whatIf));
-        server.callHandler(
-                PlacementServiceGrpcService.PlaceBatch,
-                call -> callExecutor.unary(call, operations::placeBatch));
-        server.callHandler(
-                PlacementServiceGrpcService.Reserve,
-                call -> callExecutor.unary(call, operations::reserve));
-        server.callHandler(
-                PlacementServiceGrpcService.Release,
-                call -> callExecutor.unary(call, operations::release));
-        server.callHandler(
-                PlacementServiceGrpcService.Rebalance,
-                call -> callExecutor.unary(call, operations::rebalance));
-        server.callHandler(
-                PlacementServiceGrpcService.Drain, call -> callExecutor.unary(call, this::drain));
-        server.callHandler(
-                PlacementServiceGrpcService.WatchPlacements,
-                call -> callExecutor.watch(call, this::authorizeWatch, this::watch));
+    Service service() {
+        return Service.service(
+                        PlacementServiceGrpcService.SERVICE_NAME,
+                        PlacementServiceGrpcService.SERVICE_DESCRIPTOR)
+                .bind(PlacementServiceGrpcService.Place, callExecutor.unary(this::place))
+                .bind(PlacementServiceGrpcService.Explain, callExecutor.unary(this::explain))
+                .bind(PlacementServiceGrpcService.WhatIf, callExecutor.unary(operations::whatIf))
+                .bind(
+                        PlacementServiceGrpcService.PlaceBatch,
+                        callExecutor.unary(operations::placeBatch))
+                .bind(PlacementServiceGrpcService.Reserve, callExecutor.unary(operations::reserve))
+                .bind(PlacementServiceGrpcService.Release, callExecutor.unary(operations::release))
+                .bind(
+                        PlacementServiceGrpcService.Rebalance,
+                        callExecutor.unary(operations::rebalance))
+                .bind(PlacementServiceGrpcService.Drain, callExecutor.unary(this::drain))
+                .bind(
+                        PlacementServiceGrpcService.WatchPlacements,
+                        call -> callExecutor.watch(call, this::authorizeWatch, this::watch))
+                .build();
     }
 
     private PlaceResponse place(PlaceRequest request, UserIdentity identity) {
@@ -99,8 +78,7 @@ final class PlacementRpcHandler implements Service {
                                 : PlacementProtos.toDecision(operations.find(workload, identity));
                     }
                     case WHAT_NOT_SET ->
-                            throw new RpcException(
-                                    RpcException.Reason.INVALID, "set either manifest or workload");
+                            throw RpcException.invalid("set either manifest or workload");
                 };
         return PlaceResponse.newBuilder()
                 .setDecision(decision)

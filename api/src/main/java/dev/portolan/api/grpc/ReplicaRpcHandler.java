@@ -1,7 +1,6 @@
 package dev.portolan.api.grpc;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Descriptors;
 import com.google.protobuf.UnsafeByteOperations;
 
 import dev.portolan.api.access.RbacAuthorizer;
@@ -23,8 +22,6 @@ import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.resource.WatchListener;
 
 import io.vertx.core.Vertx;
-import io.vertx.grpc.common.ServiceName;
-import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.Service;
 
 import java.time.Duration;
@@ -36,7 +33,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * The gRPC {@code ReplicaService}. Streams a snapshot of the requested resource types followed by
  * every change, so that a client such as a DNS resolver can keep a local copy.
  */
-final class ReplicaRpcHandler implements Service {
+final class ReplicaRpcHandler {
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(5);
 
     /** Keeps batches below the gRPC message size limit. */
@@ -54,25 +51,19 @@ final class ReplicaRpcHandler implements Service {
         this.callExecutor = callExecutor;
     }
 
-    @Override
-    public ServiceName name() {
-        return ReplicaServiceGrpcService.SERVICE_NAME;
-    }
-
-    @Override
-    public Descriptors.ServiceDescriptor descriptor() {
-        return ReplicaServiceGrpcService.SERVICE_DESCRIPTOR;
-    }
-
-    @Override
-    public void bind(GrpcServer server) {
-        server.callHandler(
-                ReplicaServiceGrpcService.Follow,
-                call ->
-                        callExecutor.watch(
-                                call,
-                                this::authorize,
-                                (request, _, responses) -> follow(typesOf(request), responses)));
+    Service service() {
+        return Service.service(
+                        ReplicaServiceGrpcService.SERVICE_NAME,
+                        ReplicaServiceGrpcService.SERVICE_DESCRIPTOR)
+                .bind(
+                        ReplicaServiceGrpcService.Follow,
+                        call ->
+                                callExecutor.watch(
+                                        call,
+                                        this::authorize,
+                                        (request, _, responses) ->
+                                                follow(typesOf(request), responses)))
+                .build();
     }
 
     private static List<ResourceType> typesOf(FollowRequest request) {
@@ -82,8 +73,7 @@ final class ReplicaRpcHandler implements Service {
                         .distinct()
                         .toList();
         if (types.isEmpty()) {
-            throw new RpcException(
-                    RpcException.Reason.INVALID, "types must name at least one resource type");
+            throw RpcException.invalid("types must name at least one resource type");
         }
         return types;
     }

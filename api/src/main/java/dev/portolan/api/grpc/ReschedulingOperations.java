@@ -69,9 +69,7 @@ final class ReschedulingOperations {
                     .add(Json.tree(new Taint(Taint.DRAINED, "", Taint.Effect.NoExecute)));
         }
         // For an undo, server-side apply removes the taint because its field manager now omits it.
-        Document applied =
-                manifestWriter.execute(
-                        manifestWriter.applyRequest(object, caller, DRAIN_FIELD_MANAGER, false));
+        Document applied = manifestWriter.apply(object, caller, DRAIN_FIELD_MANAGER);
         return Revision.parse(applied.text("metadata", "resourceVersion"));
     }
 
@@ -96,10 +94,7 @@ final class ReschedulingOperations {
         if (request.getWaves() > 0) {
             spec.put("waves", request.getWaves());
         }
-        Document created =
-                manifestWriter.execute(
-                        manifestWriter.applyRequest(
-                                object, caller, ManifestWriter.FIELD_MANAGER, false));
+        Document created = manifestWriter.apply(object, caller, ManifestWriter.FIELD_MANAGER);
         return RebalanceResponse.newBuilder().setName(created.name()).build();
     }
 

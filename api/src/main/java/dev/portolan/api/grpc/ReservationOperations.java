@@ -80,8 +80,7 @@ final class ReservationOperations {
     private ReserveResponse tryReserve(ReserveRequest request, UserIdentity caller, Placer placer) {
         long seconds = request.getSeconds() == 0 ? DEFAULT_DURATION_SECONDS : request.getSeconds();
         if (seconds > MAX_DURATION_SECONDS) {
-            throw new RpcException(
-                    RpcException.Reason.INVALID, "a reservation can last at most one day");
+            throw RpcException.invalid("a reservation can last at most one day");
         }
         ObjectNode object = ManifestWriter.parse(request.getManifest());
         ResourceRequest applyRequest =
@@ -103,8 +102,7 @@ final class ReservationOperations {
         }
         JsonNode annotations = object.at("/metadata/annotations");
         if (!annotations.isObject() && !annotations.isNull() && !annotations.isMissingNode()) {
-            throw new RpcException(
-                    RpcException.Reason.INVALID, "metadata.annotations must be an object");
+            throw RpcException.invalid("metadata.annotations must be an object");
         }
         Instant expiresAt = clock.instant().plusSeconds(seconds).truncatedTo(ChronoUnit.SECONDS);
         object.withObject("/metadata")

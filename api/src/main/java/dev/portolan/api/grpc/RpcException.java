@@ -2,6 +2,8 @@ package dev.portolan.api.grpc;
 
 import dev.portolan.api.protocol.ApiException;
 
+import java.util.function.Supplier;
+
 /**
  * Thrown to reject a gRPC call. The message is sent to the client, and the reason determines the
  * status code.
@@ -49,6 +51,19 @@ public final class RpcException extends RuntimeException {
                     default -> Reason.INVALID;
                 };
         return new RpcException(reason, error.status().message());
+    }
+
+    static RpcException invalid(String message) {
+        return new RpcException(Reason.INVALID, message);
+    }
+
+    /** Builds a value from request fields, and reports a rejected argument as invalid. */
+    static <T> T validated(Supplier<T> constructor) {
+        try {
+            return constructor.get();
+        } catch (IllegalArgumentException e) {
+            throw invalid(String.valueOf(e.getMessage()));
+        }
     }
 
     public Reason reason() {

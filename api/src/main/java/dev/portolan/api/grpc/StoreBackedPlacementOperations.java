@@ -118,10 +118,7 @@ public final class StoreBackedPlacementOperations implements PlacementOperations
         if (allOrNothing && planned.unplaced() > 0) {
             throw new UnplacedReplicasException(planned);
         }
-        Document stored =
-                manifestWriter.execute(
-                        manifestWriter.applyRequest(
-                                object, caller, ManifestWriter.FIELD_MANAGER, false));
+        Document stored = manifestWriter.apply(object, caller, ManifestWriter.FIELD_MANAGER);
         ResourceKey key = Placement.key(planned.workload().ref());
         return placementReader
                 .current(key)
@@ -136,28 +133,23 @@ public final class StoreBackedPlacementOperations implements PlacementOperations
         requireBatchSize(request.getManifestsCount(), "manifests");
         // Authorization is per manifest, so an empty batch would run without any check.
         if (request.getManifestsCount() == 0) {
-            throw new RpcException(
-                    RpcException.Reason.INVALID, "manifests must contain at least one entry");
+            throw RpcException.invalid("manifests must contain at least one entry");
         }
         if (request.getDryRun()) {
             return whatIfOperations.simulate(request, caller);
         }
         // Validate all manifests before storing any, and store all before waiting for decisions.
-        request.getManifestsList()
-                .forEach(manifest -> manifestWriter.dryRun(ManifestWriter.parse(manifest), caller));
-        request.getManifestsList()
-                .forEach(manifest ->
-                        manifestWriter.execute(
-                                manifestWriter.applyRequest(
-                                        ManifestWriter.parse(manifest),
-                                        caller,
-                                        ManifestWriter.FIELD_MANAGER,
-                                        false)));
+        for (String manifest : request.getManifestsList()) {
+            manifestWriter.dryRun(ManifestWriter.parse(manifest), caller);
+        }
+        for (String manifest : request.getManifestsList()) {
+            manifestWriter.apply(
+                    ManifestWriter.parse(manifest), caller, ManifestWriter.FIELD_MANAGER);
+        }
         PlaceBatchResponse.Builder response = PlaceBatchResponse.newBuilder().setCommitted(true);
-        request.getManifestsList()
-                .forEach(manifest ->
-                        response.addDecisions(
-                                PlacementProtos.toDecision(place(manifest, false, caller))));
+        for (String manifest : request.getManifestsList()) {
+            response.addDecisions(PlacementProtos.toDecision(place(manifest, false, caller)));
+        }
         return response.build();
     }
 
@@ -241,8 +233,7 @@ public final class StoreBackedPlacementOperations implements PlacementOperations
 
     private static void requireBatchSize(int count, String items) {
         if (count > MAX_BATCH_SIZE) {
-            throw new RpcException(
-                    RpcException.Reason.INVALID,
+            throw RpcException.invalid(
                     "a call takes at most " + MAX_BATCH_SIZE + " " + items + ", not " + count);
         }
     }
@@ -259,7 +250,7 @@ public final class StoreBackedPlacementOperations implements PlacementOperations
         try {
             return RequestCost.chargeElapsedTime(() -> preview.preview(manifest));
         } catch (DocumentException e) {
-            throw new RpcException(RpcException.Reason.INVALID, String.valueOf(e.getMessage()));
+            throw RpcException.invalid(String.valueOf(e.getMessage()));
         }
     }
 

@@ -27,11 +27,9 @@ final class UnsignedFields {
         } else if (value instanceof Message nested) {
             requireInRange(nested);
         } else if (field.getType() == FieldDescriptor.Type.UINT32 && (int) value < 0) {
-            throw new RpcException(
-                    RpcException.Reason.INVALID, field.getName() + " must be less than 2^31");
+            throw RpcException.invalid(field.getName() + " must be less than 2^31");
         } else if (field.getType() == FieldDescriptor.Type.UINT64 && (long) value < 0) {
-            throw new RpcException(
-                    RpcException.Reason.INVALID, field.getName() + " must be less than 2^63");
+            throw RpcException.invalid(field.getName() + " must be less than 2^63");
         }
     }
 }

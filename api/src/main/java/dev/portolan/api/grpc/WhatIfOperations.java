@@ -49,7 +49,7 @@ final class WhatIfOperations {
                     .setBasedOn(outcome.basedOn().value())
                     .build();
         } catch (IllegalArgumentException | DocumentException e) {
-            throw new RpcException(RpcException.Reason.INVALID, String.valueOf(e.getMessage()));
+            throw RpcException.invalid(String.valueOf(e.getMessage()));
         }
     }
 

@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,14 +61,7 @@ final class ApplyMerger {
     private static @Nullable JsonNode mergeFields(
             ObjectSchema map, @Nullable JsonNode live, @Nullable JsonNode config) {
         ObjectNode merged = JsonNodeFactory.instance.objectNode();
-        Set<String> names = new LinkedHashSet<>();
-        if (live != null && live.isObject()) {
-            live.fieldNames().forEachRemaining(names::add);
-        }
-        if (config != null && config.isObject()) {
-            config.fieldNames().forEachRemaining(names::add);
-        }
-        for (String name : names) {
+        for (String name : FieldDiffer.fieldNames(live, config)) {
             Schema schema = map.field(name).orElse(new Schema.Any(false));
             JsonNode liveValue = live == null ? null : live.get(name);
             JsonNode configValue = config == null ? null : config.get(name);

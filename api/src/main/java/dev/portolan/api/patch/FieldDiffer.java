@@ -52,9 +52,9 @@ final class FieldDiffer {
             isLeaf = visit(right, before, after, path);
         }
         if (!isLeaf && before == null) {
-            add(added, path);
+            added.add(path);
         } else if (!isLeaf && after == null) {
-            add(removed, path);
+            removed.add(path);
         }
     }
 
@@ -86,11 +86,11 @@ final class FieldDiffer {
     private void compareLeaf(
             @Nullable JsonNode before, @Nullable JsonNode after, List<PathElement> path) {
         if (before == null) {
-            add(added, path);
+            added.add(path);
         } else if (after == null) {
-            add(removed, path);
+            removed.add(path);
         } else if (!JsonEquality.equal(before, after)) {
-            add(modified, path);
+            modified.add(path);
         }
     }
 
@@ -99,13 +99,7 @@ final class FieldDiffer {
             @Nullable JsonNode before,
             @Nullable JsonNode after,
             List<PathElement> path) {
-        Set<String> names = new LinkedHashSet<>();
-        for (JsonNode side : presentValues(before, after)) {
-            if (side.isObject()) {
-                side.fieldNames().forEachRemaining(names::add);
-            }
-        }
-        for (String name : names) {
+        for (String name : fieldNames(before, after)) {
             Schema schema = map.field(name).orElse(new Schema.Any(false));
             JsonNode left = before == null ? null : before.get(name);
             JsonNode right = after == null ? null : after.get(name);
@@ -141,18 +135,18 @@ final class FieldDiffer {
             visit(schema, first(before), first(after), path);
         } else if (before.size() > 1 && after.size() > 1) {
             if (!sameItems(before, after)) {
-                add(modified, path);
+                modified.add(path);
             }
         } else if (before.size() > 1) {
             if (!after.isEmpty()) {
                 visit(schema, null, first(after), path);
             }
-            add(removed, path);
+            removed.add(path);
         } else {
             if (!before.isEmpty()) {
                 visit(schema, first(before), null, path);
             }
-            add(added, path);
+            added.add(path);
         }
     }
 
@@ -181,16 +175,16 @@ final class FieldDiffer {
         return items.isEmpty() ? null : items.getFirst();
     }
 
-    private static List<JsonNode> presentValues(
-            @Nullable JsonNode before, @Nullable JsonNode after) {
-        List<JsonNode> sides = new ArrayList<>();
-        if (before != null) {
-            sides.add(before);
+    /** Returns the field names of both values, in order of first appearance. */
+    static Set<String> fieldNames(@Nullable JsonNode first, @Nullable JsonNode second) {
+        Set<String> names = new LinkedHashSet<>();
+        if (first != null) {
+            first.fieldNames().forEachRemaining(names::add);
         }
-        if (after != null) {
-            sides.add(after);
+        if (second != null) {
+            second.fieldNames().forEachRemaining(names::add);
         }
-        return sides;
+        return names;
     }
 
     static boolean hasNoFields(@Nullable JsonNode value) {
@@ -199,11 +193,5 @@ final class FieldDiffer {
 
     static boolean hasNoItems(@Nullable JsonNode value) {
         return value == null || !value.isArray() || value.isEmpty();
-    }
-
-    private static void add(FieldSet.Builder set, List<PathElement> path) {
-        if (!path.isEmpty()) {
-            set.add(path);
-        }
     }
 }

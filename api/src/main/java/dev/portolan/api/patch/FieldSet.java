@@ -50,6 +50,9 @@ record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet>
 
         @SuppressWarnings("ReferenceEquality") // Comparing the text is the cost to avoid.
         void add(List<PathElement> path) {
+            if (path.isEmpty()) {
+                return; // The root is not a field.
+            }
             int parents = path.size() - 1;
             int shared = 0;
             while (shared < Math.min(parents, nodes.size() - 1)
@@ -196,8 +199,7 @@ record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet>
         TreeSet<PathElement> elements = new TreeSet<>(members);
         elements.addAll(children.keySet());
         for (PathElement element : elements) {
-            List<PathElement> path = new ArrayList<>(prefix);
-            path.add(element);
+            List<PathElement> path = FieldSetCollector.append(prefix, element);
             if (members.contains(element)) {
                 paths.add(path);
             }

@@ -33,15 +33,15 @@ final class FieldSetCollector {
         ArraySchema list = shape.list();
         if (map != null) {
             if (map.isAtomic()) {
-                add(path);
+                paths.add(path);
             } else {
                 visitFields(map, value, path);
             }
         } else if (shape.scalar()) {
-            add(path);
+            paths.add(path);
         } else if (list != null) {
             if (list.isAtomic()) {
-                add(path);
+                paths.add(path);
             } else {
                 visitItems(list, value, path);
             }
@@ -60,7 +60,7 @@ final class FieldSetCollector {
             map.field(name).ifPresent(schema -> visit(schema, field, childPath));
             boolean empty = field.isNull() || (field.isObject() && field.isEmpty());
             if (empty || !map.fields().containsKey(name)) {
-                add(childPath);
+                paths.add(childPath);
             }
         }
     }
@@ -75,18 +75,12 @@ final class FieldSetCollector {
             Optional<PathElement> element = PathElement.item(list, item);
             if (element.isPresent()) {
                 List<PathElement> childPath = append(path, element.get());
-                add(childPath);
+                paths.add(childPath);
                 // For duplicate keys, only the item's presence is owned, not its fields.
                 if (counts.getOrDefault(element.get(), 0) == 1) {
                     visit(list.items(), item, childPath);
                 }
             }
-        }
-    }
-
-    private void add(List<PathElement> path) {
-        if (!path.isEmpty()) {
-            paths.add(path);
         }
     }
 

@@ -12,6 +12,7 @@ import dev.portolan.api.schema.Schema.ArraySchema;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * One element of a field path in FieldsV1 encoding: {@code f:name} for a field, {@code k:{...}} for
@@ -55,15 +56,10 @@ record PathElement(String encoded) implements Comparable<PathElement> {
     }
 
     private static String displayKeys(String json) {
-        StringBuilder keys = new StringBuilder();
-        EmbeddedJson.parse(json)
-                .properties()
-                .forEach(entry ->
-                        keys.append(keys.isEmpty() ? "" : ",")
-                                .append(entry.getKey())
-                                .append('=')
-                                .append(entry.getValue()));
-        return keys.toString();
+        return EmbeddedJson.parse(json)
+                .propertyStream()
+                .map(key -> key.getKey() + "=" + key.getValue())
+                .collect(Collectors.joining(","));
     }
 
     @Override

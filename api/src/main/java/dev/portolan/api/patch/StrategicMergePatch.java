@@ -169,17 +169,10 @@ public final class StrategicMergePatch {
     }
 
     private static void deleteFrom(ObjectNode original, String name, JsonNode values) {
-        if (!(original.path(name) instanceof ArrayNode items)) {
-            return;
+        if (original.path(name) instanceof ArrayNode items) {
+            Set<String> deleted = MergedListOrder.OF_SCALARS.positions(values).keySet();
+            items.removeIf(item -> deleted.contains(MergedListOrder.OF_SCALARS.identity(item)));
         }
-        ArrayNode retained = JsonNodeFactory.instance.arrayNode();
-        Set<String> deleted = MergedListOrder.OF_SCALARS.positions(values).keySet();
-        for (JsonNode item : items) {
-            if (!deleted.contains(MergedListOrder.OF_SCALARS.identity(item))) {
-                retained.add(item);
-            }
-        }
-        original.set(name, retained);
     }
 
     /**

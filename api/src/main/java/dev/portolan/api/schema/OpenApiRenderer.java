@@ -1,15 +1,14 @@
 package dev.portolan.api.schema;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.hash.Hashing;
 
+import dev.portolan.api.protocol.ResponseJson;
 import dev.portolan.api.schema.OpenApiDocuments.RenderedDocument;
 import dev.portolan.api.version.PortolanVersion;
-import dev.portolan.model.resource.Json;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -35,7 +34,7 @@ final class OpenApiRenderer {
     private OpenApiRenderer() {}
 
     static RenderedDocument render(List<ServedKind> kinds) {
-        byte[] json = serialize(new OpenApiRenderer().renderDocument(kinds));
+        byte[] json = ResponseJson.toBytes(new OpenApiRenderer().renderDocument(kinds));
         return new RenderedDocument(json, sha256(json));
     }
 
@@ -48,7 +47,7 @@ final class OpenApiRenderer {
                                 .put(
                                         "serverRelativeURL",
                                         "/openapi/v3/" + path + "?hash=" + document.hash()));
-        return serialize(index);
+        return ResponseJson.toBytes(index);
     }
 
     static String groupVersionPath(String group, String version) {
@@ -209,14 +208,6 @@ final class OpenApiRenderer {
 
     private static void putGroupVersionKind(ServedKind kind, String name, ObjectNode node) {
         node.put("group", kind.group()).put("version", kind.version()).put("kind", name);
-    }
-
-    private static byte[] serialize(ObjectNode node) {
-        try {
-            return Json.mapper().writeValueAsBytes(node);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot serialize an OpenAPI document", e);
-        }
     }
 
     private static String sha256(byte[] content) {

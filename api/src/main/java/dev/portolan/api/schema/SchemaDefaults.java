@@ -7,8 +7,6 @@ import dev.portolan.api.schema.Schema.ArraySchema;
 import dev.portolan.api.schema.Schema.ObjectSchema;
 import dev.portolan.model.resource.Document;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 
 /** Schema-driven defaulting and pruning, applied to an object before it is stored. */
@@ -61,15 +59,9 @@ public final class SchemaDefaults {
     private static void prune(Schema schema, JsonNode value) {
         switch (schema.resolved()) {
             case ObjectSchema objectSchema when value instanceof ObjectNode object -> {
-                List<String> names = new ArrayList<>();
-                object.fieldNames().forEachRemaining(names::add);
-                for (String name : names) {
-                    objectSchema
-                            .field(name)
-                            .ifPresentOrElse(
-                                    field -> prune(field, object.path(name)),
-                                    () -> object.remove(name));
-                }
+                object.properties().removeIf(entry -> objectSchema.field(entry.getKey()).isEmpty());
+                object.forEachEntry(
+                        (name, child) -> prune(objectSchema.field(name).orElseThrow(), child));
             }
             case ArraySchema arraySchema when value.isArray() ->
                     value.forEach(item -> prune(arraySchema.items(), item));

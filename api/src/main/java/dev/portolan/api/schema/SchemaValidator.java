@@ -9,6 +9,7 @@ import dev.portolan.api.schema.Schema.ObjectSchema;
 import dev.portolan.api.schema.Schema.Scalar;
 import dev.portolan.api.schema.ValidationReport.Cause;
 import dev.portolan.api.schema.ValidationReport.Problem;
+import dev.portolan.api.schema.structural.ValuePath;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -57,11 +58,11 @@ public final class SchemaValidator {
     }
 
     private static ValidationReport run(SchemaValidator validator, Schema schema, JsonNode value) {
-        validator.check(schema, value, FieldPath.ROOT);
+        validator.check(schema, value, ValuePath.ROOT);
         return new ValidationReport(validator.unknownFields, validator.problems);
     }
 
-    private void check(Schema schema, JsonNode value, FieldPath path) {
+    private void check(Schema schema, JsonNode value, ValuePath path) {
         switch (schema.resolved()) {
             case Scalar scalar ->
                     ScalarValidator.validate(scalar, value)
@@ -74,7 +75,7 @@ public final class SchemaValidator {
         }
     }
 
-    private void checkObject(ObjectSchema objectSchema, JsonNode value, FieldPath path) {
+    private void checkObject(ObjectSchema objectSchema, JsonNode value, ValuePath path) {
         if (!(value instanceof ObjectNode object)) {
             addProblem(
                     path,
@@ -85,10 +86,10 @@ public final class SchemaValidator {
         boolean isMap = objectSchema.fields().isEmpty();
         for (Map.Entry<String, JsonNode> entry : object.properties()) {
             String name = entry.getKey();
-            FieldPath fieldPath = isMap ? path.key(name) : path.field(name);
+            ValuePath fieldPath = isMap ? path.key(name) : path.field(name);
             if (objectSchema.field(name).isEmpty()) {
                 if (unknownFields.size() < MAX_PROBLEMS) {
-                    unknownFields.add(fieldPath.text());
+                    unknownFields.add(fieldPath.toString());
                 }
             } else if (entry.getValue().size() > MAX_MAP_ENTRIES
                     && SIZE_LIMITED_MAPS.contains(name)) {
@@ -107,7 +108,7 @@ public final class SchemaValidator {
         }
     }
 
-    private void checkList(ArraySchema arraySchema, JsonNode value, FieldPath path) {
+    private void checkList(ArraySchema arraySchema, JsonNode value, ValuePath path) {
         if (!(value instanceof ArrayNode array)) {
             addProblem(
                     path,
@@ -121,7 +122,7 @@ public final class SchemaValidator {
         checkDuplicates(arraySchema, array, path);
     }
 
-    private void checkDuplicates(ArraySchema arraySchema, ArrayNode array, FieldPath path) {
+    private void checkDuplicates(ArraySchema arraySchema, ArrayNode array, ValuePath path) {
         if (typesOnly
                 || arraySchema.listType() == ArraySchema.ListType.ATOMIC
                 || array.size() < 2) {
@@ -137,9 +138,9 @@ public final class SchemaValidator {
         }
     }
 
-    private void addProblem(FieldPath path, Cause cause, String message) {
+    private void addProblem(ValuePath path, Cause cause, String message) {
         if (problems.size() < MAX_PROBLEMS) {
-            problems.add(new Problem(path.text(), cause, message));
+            problems.add(new Problem(path.toString(), cause, message));
         }
     }
 }

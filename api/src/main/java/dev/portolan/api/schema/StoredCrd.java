@@ -35,10 +35,7 @@ public record StoredCrd(
     }
 
     static StoredCrd read(StoredObject object) {
-        String name = object.key().name();
-        int dot = name.indexOf('.');
-        ResourceType type =
-                new ResourceType(dot < 0 ? "" : name.substring(dot + 1), name.split("\\.", 2)[0]);
+        ResourceType type = ResourceType.parse(object.key().name());
         Document definition = Document.wrap((ObjectNode) object.content().node());
         List<ServedKind> kinds = List.of();
         Optional<String> problem = Optional.empty();

@@ -68,7 +68,8 @@ public record ResourceRequest(
         return key(name);
     }
 
-    ResourceKey key(String objectName) {
+    /** Returns the key of an object of the requested kind in the requested namespace. */
+    public ResourceKey key(String objectName) {
         return new ResourceKey(kind.type(), namespace, objectName);
     }
 
