@@ -27,14 +27,14 @@ public record ClusterDnsSettings(
         boolean ignoreEmptyServices,
         boolean zonal,
         Set<String> namespaces,
-        Optional<List<DomainName>> fallthrough) {
+        List<DomainName> fallthrough) {
     private static final DomainName ARPA = DomainName.parse("arpa.");
 
     public ClusterDnsSettings {
         zones = List.copyOf(zones);
         clusterSetZones = List.copyOf(clusterSetZones);
         namespaces = Set.copyOf(namespaces);
-        fallthrough = fallthrough.map(List::copyOf);
+        fallthrough = List.copyOf(fallthrough);
     }
 
     /**
@@ -68,7 +68,7 @@ public record ClusterDnsSettings(
     }
 
     public boolean fallsThrough(DomainName name) {
-        return fallthrough.isPresent() && fallthrough.get().stream().anyMatch(name::isWithin);
+        return name.isWithinAny(fallthrough);
     }
 
     /** Returns true if the settings allow records for the namespace. */

@@ -70,8 +70,7 @@ public final class DnsEndpointParser {
         String data = type == Type.TXT || type == Type.SPF ? characterStrings(target) : target;
         try {
             return ResourceRecord.of(
-                    Record.fromString(
-                            new Name(owner.toWire()), type, DClass.IN, ttl, data, Name.root));
+                    Record.fromString(owner.toName(), type, DClass.IN, ttl, data, Name.root));
         } catch (IOException | RuntimeException e) { // dnsjava's parsers throw many unchecked types
             throw new IllegalArgumentException(
                     "invalid %s record (%s): \"%s\""

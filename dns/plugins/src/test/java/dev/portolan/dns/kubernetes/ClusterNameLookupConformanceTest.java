@@ -51,7 +51,7 @@ class ClusterNameLookupConformanceTest {
                     false,
                     false,
                     Set.of(),
-                    Optional.empty());
+                    List.of());
 
     static Stream<Case> parseCases() {
         return cases("kubernetes-name-parse");
@@ -132,7 +132,7 @@ class ClusterNameLookupConformanceTest {
                         false,
                         false,
                         Set.of(),
-                        Optional.empty());
+                        List.of());
         var cluster =
                 new ServedCluster(
                         settings, new ClusterIndexUpdater(() -> Instant.EPOCH), List.of());

@@ -39,6 +39,11 @@ public final class DirectiveArguments {
         return parse(token, GoDuration::parse);
     }
 
+    /** Parses the only argument of a line as a duration. */
+    public static Duration duration(Directive line) {
+        return duration(line.singleToken());
+    }
+
     /** Parses an argument of {@code line} as a duration greater than zero. */
     public static Duration positiveDuration(Directive line, CorefileToken token) {
         Duration duration = duration(token);
@@ -65,6 +70,11 @@ public final class DirectiveArguments {
             throw error(token, "\"" + token.text() + "\" is not a whole number");
         }
         throw error(token, token.text() + " must be between " + min + " and " + max);
+    }
+
+    /** Parses the only argument of a line as a whole number within inclusive bounds. */
+    public static int integer(Directive line, int min, int max) {
+        return integer(line.singleToken(), min, max);
     }
 
     /**

@@ -1,5 +1,7 @@
 package dev.portolan.dns.plugin;
 
+import io.netty.util.NetUtil;
+
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -36,41 +38,6 @@ public final class IpLiteral {
 
     /** Formats an address, compressing the longest run of zeros in IPv6. */
     public static String format(byte[] address) {
-        if (address.length == 4) {
-            return (address[0] & 0xff)
-                    + "."
-                    + (address[1] & 0xff)
-                    + "."
-                    + (address[2] & 0xff)
-                    + "."
-                    + (address[3] & 0xff);
-        }
-        int runStart = -1;
-        int runLength = 1;
-        for (int i = 0; i < 8; i++) {
-            int end = i;
-            while (end < 8 && group(address, end) == 0) {
-                end++;
-            }
-            if (end - i > runLength) {
-                runStart = i;
-                runLength = end - i;
-            }
-        }
-        var text = new StringBuilder(39);
-        for (int i = 0; i < 8; i++) {
-            if (i == runStart) {
-                text.append("::");
-                i += runLength - 1;
-            } else {
-                boolean first = text.isEmpty() || text.charAt(text.length() - 1) == ':';
-                text.append(first ? "" : ":").append(Integer.toHexString(group(address, i)));
-            }
-        }
-        return text.toString();
-    }
-
-    private static int group(byte[] address, int index) {
-        return (address[2 * index] & 0xff) << 8 | (address[2 * index + 1] & 0xff);
+        return NetUtil.bytesToIpAddress(address);
     }
 }

@@ -2,6 +2,8 @@ package dev.portolan.dns.plugin;
 
 import dev.portolan.dns.zone.AnswerRules;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.function.BooleanSupplier;
 
 /**
@@ -11,17 +13,11 @@ import java.util.function.BooleanSupplier;
  * @param rules decides when TC is set; CoreDNS sets it even if only additional records are omitted
  * @param enabled while false, the block refuses all queries
  */
-public record ServerBlockOptions(int maxUdpBytes, AnswerRules rules, BooleanSupplier enabled) {
+@RecordBuilder
+public record ServerBlockOptions(int maxUdpBytes, AnswerRules rules, BooleanSupplier enabled)
+        implements ServerBlockOptionsBuilder.With {
     public static final ServerBlockOptions DEFAULT =
             new ServerBlockOptions(Integer.MAX_VALUE, AnswerRules.COREDNS, () -> true);
-
-    public ServerBlockOptions withMaxUdpBytes(int bytes) {
-        return new ServerBlockOptions(bytes, rules, enabled);
-    }
-
-    public ServerBlockOptions withRules(AnswerRules newRules) {
-        return new ServerBlockOptions(maxUdpBytes, newRules, enabled);
-    }
 
     public ServerBlockOptions enabledWhile(BooleanSupplier condition) {
         return new ServerBlockOptions(maxUdpBytes, rules, condition);

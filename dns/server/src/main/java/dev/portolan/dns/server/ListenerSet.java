@@ -148,18 +148,11 @@ final class ListenerSet implements AutoCloseable {
             QueryResponder responder,
             ListenerOptions options)
             throws IOException {
+        var context = new PlainDnsListener.ListenerContext(responder, encoders, guard);
         var httpResponder = new HttpQueryResponder(responder, encoders);
         return switch (address.scheme()) {
-            case DNS ->
-                    PlainDnsListener.open(
-                            bindAddress,
-                            new PlainDnsListener.ListenerContext(responder, encoders, guard),
-                            options);
-            case TLS ->
-                    TcpListener.openTls(
-                            bindAddress,
-                            new PlainDnsListener.ListenerContext(responder, encoders, guard),
-                            options);
+            case DNS -> PlainDnsListener.open(bindAddress, context, options);
+            case TLS -> TcpListener.openTls(bindAddress, context, options);
             case HTTPS ->
                     HttpListener.open(
                             bindAddress,

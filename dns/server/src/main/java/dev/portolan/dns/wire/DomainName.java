@@ -1,7 +1,9 @@
 package dev.portolan.dns.wire;
 
 import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.Name;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -239,6 +241,15 @@ public final class DomainName {
     /** Returns a copy of the uncompressed wire format. */
     public byte[] toWire() {
         return wire.clone();
+    }
+
+    /** Converts to a dnsjava name. Not for hot paths. */
+    public Name toName() {
+        try {
+            return new Name(toWire());
+        } catch (IOException e) {
+            throw new IllegalStateException("invalid domain name: " + this, e);
+        }
     }
 
     /** Returns the canonical, lower-case wire format (RFC 4034 §6.2). */

@@ -1,11 +1,9 @@
 package dev.portolan.dns.wire;
 
 import org.jspecify.annotations.Nullable;
-import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -205,11 +203,7 @@ public final class ResourceRecord {
 
     /** Converts to a dnsjava record. Not for hot paths. */
     public Record toRecord() {
-        try {
-            return Record.newRecord(new Name(owner.toWire()), type, recordClass, ttl, data);
-        } catch (IOException e) {
-            throw new IllegalStateException(owner + " has invalid RDATA of type " + type, e);
-        }
+        return Record.newRecord(owner.toName(), type, recordClass, ttl, data);
     }
 
     /** Compares all fields, including the TTL. Ignores the case of the owner name. */

@@ -4,7 +4,6 @@ import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.ResourceRecord;
 
 import org.xbill.DNS.Master;
-import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.SOARecord;
 
@@ -34,7 +33,7 @@ public final class ZoneFile {
      */
     public static Zone read(Path file, DomainName origin) throws IOException {
         try (InputStream text = new BufferedInputStream(Files.newInputStream(file))) {
-            var records = readRecords(new Master(file.toString(), new Name(origin.toWire())));
+            var records = readRecords(new Master(file.toString(), origin.toName()));
             requireClosedParentheses(text);
             return Zone.of(origin, records);
         } catch (ZoneException e) {
@@ -44,7 +43,7 @@ public final class ZoneFile {
 
     /** Returns the file's serial, reading only up to the SOA record. */
     public static long serial(Path file, DomainName origin) throws IOException {
-        try (var master = new Master(file.toString(), new Name(origin.toWire()))) {
+        try (var master = new Master(file.toString(), origin.toName())) {
             for (Record next = master.nextRecord(); next != null; next = master.nextRecord()) {
                 if (next instanceof SOARecord soa) {
                     return soa.getSerial();
@@ -57,7 +56,7 @@ public final class ZoneFile {
     /** Parses a zone from text in zone file syntax. */
     public static Zone parse(String text, DomainName origin) throws IOException {
         var input = new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
-        var records = readRecords(new Master(input, new Name(origin.toWire())));
+        var records = readRecords(new Master(input, origin.toName()));
         input.reset();
         requireClosedParentheses(input);
         return Zone.of(origin, records);

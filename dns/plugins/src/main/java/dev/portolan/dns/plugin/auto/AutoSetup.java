@@ -49,10 +49,7 @@ public final class AutoSetup implements PluginSetup {
                         filePattern = parseFilePattern(line.args().get(1), line.args().get(2));
                     }
                 }
-                case "reload" -> {
-                    line.singleArg();
-                    reload = DirectiveArguments.duration(line.args().getFirst());
-                }
+                case "reload" -> reload = DirectiveArguments.duration(line);
                 case "fallthrough" -> fallthrough = input.zonesOrAll(line.args());
                 // Accepted and ignored, as in CoreDNS: this server always resolves CNAME targets
                 // itself.

@@ -95,10 +95,7 @@ public final class CacheSetup implements PluginSetup {
                 }
                 case "servfail" -> servfailTtl = parseServfailTtl(line);
                 case "disable" -> disable(line, input);
-                case "keepttl" -> {
-                    line.requireNoArgs();
-                    keepTtl = true;
-                }
+                case "keepttl" -> keepTtl = DirectiveArguments.flag(line);
                 default -> throw directive.unknownProperty(line);
             }
         }
@@ -183,8 +180,7 @@ public final class CacheSetup implements PluginSetup {
     }
 
     private static Duration parseServfailTtl(Directive line) {
-        line.singleArg();
-        Duration duration = DirectiveArguments.duration(line.args().getFirst());
+        Duration duration = DirectiveArguments.duration(line);
         if (duration.compareTo(MAX_SERVFAIL_TTL) > 0) {
             throw line.error("caching SERVFAIL responses over 5 minutes is not permitted");
         }

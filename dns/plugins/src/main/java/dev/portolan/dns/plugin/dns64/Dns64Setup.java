@@ -21,17 +21,14 @@ public final class Dns64Setup implements PluginSetup {
         boolean allowIpv4 = false;
         for (Directive directive : input.directives()) {
             if (!directive.args().isEmpty()) {
-                directive.singleArg();
-                prefix = DirectiveArguments.parse(directive.args().getFirst(), Nat64Prefix::parse);
+                prefix = DirectiveArguments.parse(directive.singleToken(), Nat64Prefix::parse);
             }
             for (Directive line : directive.block()) {
                 switch (line.keyword()) {
-                    case "prefix" -> {
-                        line.singleArg();
-                        prefix =
-                                DirectiveArguments.parse(
-                                        line.args().getFirst(), Nat64Prefix::parse);
-                    }
+                    case "prefix" ->
+                            prefix =
+                                    DirectiveArguments.parse(
+                                            line.singleToken(), Nat64Prefix::parse);
                     case "translate_all" -> translateAll = true;
                     case "allow_ipv4" -> allowIpv4 = true;
                     default -> throw directive.unknownProperty(line);

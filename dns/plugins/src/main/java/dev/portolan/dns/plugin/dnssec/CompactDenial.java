@@ -5,10 +5,8 @@ import dev.portolan.dns.wire.ResourceRecord;
 
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.NSECRecord;
-import org.xbill.DNS.Name;
 import org.xbill.DNS.Type;
 
-import java.io.IOException;
 import java.util.Arrays;
 
 /**
@@ -87,13 +85,8 @@ final class CompactDenial {
     }
 
     private static ResourceRecord nsec(DomainName name, long ttl, int[] types) {
-        try {
-            Name owner = new Name(name.toWire());
-            Name next = new Name(successor(name).toWire());
-            return ResourceRecord.of(new NSECRecord(owner, DClass.IN, ttl, next, types));
-        } catch (IOException e) {
-            throw new IllegalStateException("invalid domain name: " + name, e);
-        }
+        return ResourceRecord.of(
+                new NSECRecord(name.toName(), DClass.IN, ttl, successor(name).toName(), types));
     }
 
     /**

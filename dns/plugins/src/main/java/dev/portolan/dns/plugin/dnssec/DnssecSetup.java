@@ -28,12 +28,8 @@ public final class DnssecSetup implements PluginSetup {
         for (Directive line : directive.block()) {
             switch (line.keyword()) {
                 case "key" -> keys.addAll(loadKeys(line, zones, input));
-                case "cache_capacity" -> {
-                    line.singleArg();
-                    capacity =
-                            DirectiveArguments.integer(
-                                    line.args().getFirst(), 0, Integer.MAX_VALUE);
-                }
+                case "cache_capacity" ->
+                        capacity = DirectiveArguments.integer(line, 0, Integer.MAX_VALUE);
                 default -> throw directive.unknownProperty(line);
             }
         }
@@ -62,12 +58,8 @@ public final class DnssecSetup implements PluginSetup {
     private static SigningKey loadKey(
             CorefileToken token, List<DomainName> zones, SetupInput input) {
         String baseName = token.text().replaceFirst("\\.(key|private)$", "");
-        SigningKey key;
-        try {
-            key = SigningKey.read(input.resolvePath(baseName));
-        } catch (IllegalArgumentException e) {
-            throw DirectiveArguments.error(token, String.valueOf(e.getMessage()));
-        }
+        SigningKey key =
+                DirectiveArguments.parse(token, _ -> SigningKey.read(input.resolvePath(baseName)));
         DomainName owner = DomainName.parse(key.dnskey().getName().toString());
         if (zones.stream().noneMatch(zone -> zone.isWithin(owner))) {
             throw DirectiveArguments.error(

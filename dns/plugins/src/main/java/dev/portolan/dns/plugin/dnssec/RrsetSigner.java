@@ -5,10 +5,8 @@ import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.ResourceRecord;
 
 import org.xbill.DNS.DNSSEC;
-import org.xbill.DNS.Name;
 import org.xbill.DNS.RRset;
 
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -54,9 +52,7 @@ final class RrsetSigner {
 
     /** Returns the DNSKEY RRset to publish at a zone's apex. */
     List<ResourceRecord> dnskeyRecords(DomainName zone) {
-        return keys.stream()
-                .map(key -> ResourceRecord.of(key.dnskeyFor(toDnsjavaName(zone))))
-                .toList();
+        return keys.stream().map(key -> ResourceRecord.of(key.dnskeyFor(zone.toName()))).toList();
     }
 
     /**
@@ -85,7 +81,7 @@ final class RrsetSigner {
                         ResourceRecord.of(
                                 key.sign(
                                         records,
-                                        toDnsjavaName(zone),
+                                        zone.toName(),
                                         now.minus(INCEPTION_BACKDATING),
                                         now.plus(VALIDITY))));
             }
@@ -120,13 +116,5 @@ final class RrsetSigner {
             content.putInt(rdata.length).put(rdata);
         }
         return content.flip();
-    }
-
-    private static Name toDnsjavaName(DomainName name) {
-        try {
-            return new Name(name.toWire());
-        } catch (IOException e) {
-            throw new IllegalStateException("invalid domain name: " + name, e);
-        }
     }
 }

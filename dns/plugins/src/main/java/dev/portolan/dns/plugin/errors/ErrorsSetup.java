@@ -18,6 +18,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Parses the Corefile directive {@code errors [stdout] { stacktrace; consolidate DURATION REGEXP
@@ -38,9 +40,7 @@ public final class ErrorsSetup implements PluginSetup {
         List<ErrorConsolidator> consolidators = new ArrayList<>();
         for (Directive line : directive.block()) {
             switch (line.keyword()) {
-                case "stacktrace" -> {
-                    line.requireNoArgs();
-                }
+                case "stacktrace" -> line.requireNoArgs();
                 case "consolidate" ->
                         consolidators.add(
                                 new ErrorConsolidator(
@@ -97,15 +97,8 @@ public final class ErrorsSetup implements PluginSetup {
     }
 
     private static void runAfterDelay(Duration delay, Runnable task) {
-        Thread.ofVirtual()
-                .name("dns-errors")
-                .start(() -> {
-                    try {
-                        Thread.sleep(delay);
-                        task.run();
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                    }
-                });
+        CompletableFuture.delayedExecutor(
+                        delay.toNanos(), TimeUnit.NANOSECONDS, Thread::startVirtualThread)
+                .execute(task);
     }
 }

@@ -73,10 +73,7 @@ public final class FileSetup implements PluginSetup {
         List<DomainName> fallthrough = List.of();
         for (Directive line : directive.block()) {
             switch (line.keyword()) {
-                case "reload" -> {
-                    line.singleArg();
-                    reloadInterval = DirectiveArguments.duration(line.args().getFirst());
-                }
+                case "reload" -> reloadInterval = DirectiveArguments.duration(line);
                 case "reload_by_mtime" -> reloadByMtime = true;
                 case "fallthrough" -> fallthrough = input.zonesOrAll(line.args());
                 // Accepted and ignored, as in CoreDNS: this server always resolves CNAME targets

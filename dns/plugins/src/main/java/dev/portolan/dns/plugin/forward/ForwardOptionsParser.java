@@ -60,9 +60,11 @@ final class ForwardOptionsParser {
         switch (line.keyword()) {
             case "force_tcp" -> forceTcp = DirectiveArguments.flag(line);
             case "prefer_udp" -> preferUdp = DirectiveArguments.flag(line);
-            case "read_timeout" -> readTimeout = parsePositiveDuration(line);
-            case "expire" -> idleTimeout = parsePositiveDuration(line);
-            case "max_age" -> maxAge = parseDuration(line);
+            case "read_timeout" ->
+                    readTimeout = DirectiveArguments.positiveDuration(line, line.singleToken());
+            case "expire" ->
+                    idleTimeout = DirectiveArguments.positiveDuration(line, line.singleToken());
+            case "max_age" -> maxAge = DirectiveArguments.duration(line);
             case "max_idle_conns" -> maxIdle = parseNumber(line);
             case "source_address" -> sourceAddress = Optional.of(parseAddress(line));
             case "max_fails" -> maxFails = parseNumber(line);
@@ -161,7 +163,7 @@ final class ForwardOptionsParser {
     }
 
     private static int parseNumber(Directive line) {
-        return DirectiveArguments.integer(line.singleToken(), 0, Integer.MAX_VALUE);
+        return DirectiveArguments.integer(line, 0, Integer.MAX_VALUE);
     }
 
     private static InetAddress parseAddress(Directive line) {
@@ -170,16 +172,6 @@ final class ForwardOptionsParser {
         } catch (IllegalArgumentException e) {
             throw line.error("invalid IP address: \"" + line.singleArg() + "\"");
         }
-    }
-
-    private static Duration parseDuration(Directive line) {
-        line.singleArg();
-        return DirectiveArguments.duration(line.args().getFirst());
-    }
-
-    private static Duration parsePositiveDuration(Directive line) {
-        line.singleArg();
-        return DirectiveArguments.positiveDuration(line, line.args().getFirst());
     }
 
     private static Set<Integer> parseRcodes(Directive line) {

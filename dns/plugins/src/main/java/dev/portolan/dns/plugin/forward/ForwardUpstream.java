@@ -1,5 +1,7 @@
 package dev.portolan.dns.plugin.forward;
 
+import com.google.common.collect.Maps;
+
 import dev.portolan.dns.plugin.PluginServices;
 import dev.portolan.dns.plugin.RequestTimer;
 import dev.portolan.dns.plugin.dnstap.UpstreamObserver;
@@ -25,6 +27,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -76,12 +79,7 @@ final class ForwardUpstream implements AutoCloseable {
         this.random = services.random();
         this.registry = services.registry();
         this.tags = Tags.of("proxy_name", NAME, "to", address.toString());
-        this.pools =
-                Map.of(
-                        UpstreamTransport.UDP, createPool(UpstreamTransport.UDP),
-                        UpstreamTransport.TCP, createPool(UpstreamTransport.TCP),
-                        UpstreamTransport.TLS, createPool(UpstreamTransport.TLS),
-                        UpstreamTransport.HTTPS, createPool(UpstreamTransport.HTTPS));
+        this.pools = Maps.toMap(List.of(UpstreamTransport.values()), this::createPool);
         ForwardSettings.HealthCheck check = settings.healthCheck();
         var upstreamQuery =
                 Query.of(check.name(), RecordType.NS)

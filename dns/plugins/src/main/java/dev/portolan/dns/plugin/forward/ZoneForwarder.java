@@ -1,6 +1,7 @@
 package dev.portolan.dns.plugin.forward;
 
 import dev.portolan.dns.plugin.DnsTransport;
+import dev.portolan.dns.plugin.PeriodicPluginTask;
 import dev.portolan.dns.plugin.PluginServices;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.dnstap.UpstreamObserver;
@@ -11,9 +12,6 @@ import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResponseCode;
 
 import io.micrometer.core.instrument.Counter;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -29,7 +27,6 @@ import java.util.random.RandomGenerator;
  * it tries a random one unless fail-fast is set, because the health checks may be wrong.
  */
 final class ZoneForwarder {
-    private static final Logger log = LoggerFactory.getLogger(ZoneForwarder.class);
     private static final String NAME = "forward";
 
     /** The time after which no further attempt starts. */
@@ -180,21 +177,14 @@ final class ZoneForwarder {
      * closes all upstreams.
      */
     AutoCloseable start() {
-        Thread thread = Thread.ofVirtual().name("dns-forward").start(this::runIdleReaper);
+        var reaper =
+                PeriodicPluginTask.every(
+                        settings.connection().idleTimeout(),
+                        "dns-forward",
+                        () -> upstreams.forEach(ForwardUpstream::closeExpired));
         return () -> {
-            thread.interrupt();
+            reaper.close();
             upstreams.forEach(ForwardUpstream::close);
         };
-    }
-
-    private void runIdleReaper() {
-        try {
-            while (true) {
-                Thread.sleep(settings.connection().idleTimeout());
-                upstreams.forEach(ForwardUpstream::closeExpired);
-            }
-        } catch (InterruptedException e) {
-            log.debug("event=dns-forward-ended zone={}", settings.names().from());
-        }
     }
 }

@@ -53,7 +53,7 @@ final class GlobalNamePlugin implements Plugin {
             List<DomainName> zones,
             List<GlobalZone.NameServer> nameServers,
             int spillPercent,
-            Optional<List<DomainName>> fallthrough) {
+            List<DomainName> fallthrough) {
         Settings {
             zones = List.copyOf(zones);
             nameServers = List.copyOf(nameServers);
@@ -109,9 +109,7 @@ final class GlobalNamePlugin implements Plugin {
             cachedZone = zoneData;
         }
         Optional<Reply> reply = lookUp(zoneData, zone.get(), request);
-        if (reply.isEmpty()
-                && settings.fallthrough().orElse(List.of()).stream()
-                        .anyMatch(query.name()::isWithin)) {
+        if (reply.isEmpty() && query.name().isWithinAny(settings.fallthrough())) {
             return next.handle(request);
         }
         return StaleAnswer.marked(

@@ -48,15 +48,12 @@ public final class GlobalNameSetup implements PluginSetup {
         Directive directive = input.singleDirective();
         List<GlobalZone.NameServer> nameServers = new ArrayList<>();
         int spillPercent = SPILL_DISABLED;
-        Optional<List<DomainName>> fallthrough = Optional.empty();
+        List<DomainName> fallthrough = List.of();
         for (Directive line : directive.block()) {
             switch (line.keyword()) {
                 case "ns" -> nameServers.add(parseNameServer(line));
-                case "spill" -> {
-                    line.requireArgs(1, 1);
-                    spillPercent = DirectiveArguments.integer(line.args().getFirst(), 1, 100);
-                }
-                case "fallthrough" -> fallthrough = Optional.of(input.zonesOrAll(line.args()));
+                case "spill" -> spillPercent = DirectiveArguments.integer(line, 1, 100);
+                case "fallthrough" -> fallthrough = input.zonesOrAll(line.args());
                 default -> throw directive.unknownProperty(line);
             }
         }

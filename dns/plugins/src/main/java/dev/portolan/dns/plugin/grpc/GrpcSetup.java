@@ -59,19 +59,15 @@ public final class GrpcSetup implements PluginSetup {
             }
             switch (line.keyword()) {
                 case "fallthrough" -> fallthrough = input.zonesOrAll(line.args());
-                case "pool_size" -> maxConnections = parseNumber(line, 1, MAX_CONNECTIONS);
-                case "max_fails" -> maxFails = parseNumber(line, 0, Integer.MAX_VALUE);
-                case "health_check" -> {
-                    line.singleArg();
-                    healthInterval =
-                            DirectiveArguments.positiveDuration(line, line.args().getFirst());
-                }
+                case "pool_size" ->
+                        maxConnections = DirectiveArguments.integer(line, 1, MAX_CONNECTIONS);
+                case "max_fails" ->
+                        maxFails = DirectiveArguments.integer(line, 0, Integer.MAX_VALUE);
+                case "health_check" ->
+                        healthInterval =
+                                DirectiveArguments.positiveDuration(line, line.singleToken());
                 default -> throw directive.unknownProperty(line);
             }
-        }
-
-        private static int parseNumber(Directive line, int min, int max) {
-            return DirectiveArguments.integer(line.singleToken(), min, max);
         }
 
         GrpcPluginSettings settings() {

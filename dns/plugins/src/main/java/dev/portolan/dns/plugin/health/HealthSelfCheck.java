@@ -1,6 +1,8 @@
 package dev.portolan.dns.plugin.health;
 
+import dev.portolan.dns.plugin.PeriodicPluginTask;
 import dev.portolan.dns.plugin.ServerContext.HttpEndpoint;
+import dev.portolan.model.net.HostPort;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -38,14 +40,8 @@ final class HealthSelfCheck {
     HealthSelfCheck(HttpEndpoint endpoint, MeterRegistry registry) {
         InetAddress address = endpoint.address().getAddress();
         InetAddress host = address.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : address;
-        String literal = host.getHostAddress();
-        this.endpoint =
-                URI.create(
-                        "http://"
-                                + (literal.contains(":") ? "[" + literal + "]" : literal)
-                                + ":"
-                                + endpoint.address().getPort()
-                                + endpoint.path());
+        var authority = new HostPort(host.getHostAddress(), endpoint.address().getPort());
+        this.endpoint = URI.create("http://" + authority + endpoint.path());
         this.duration =
                 Timer.builder("coredns_health_request_duration")
                         .description(
@@ -59,23 +55,15 @@ final class HealthSelfCheck {
     }
 
     AutoCloseable start() {
-        Thread thread = Thread.ofVirtual().name("dns-health").start(this::run);
-        return thread::interrupt;
+        return PeriodicPluginTask.every(INTERVAL, "dns-health", this::check);
     }
 
-    private void run() {
-        try {
-            while (true) {
-                Thread.sleep(INTERVAL);
-                long startNanos = System.nanoTime();
-                if (!probe()) {
-                    failures.increment();
-                }
-                duration.record(Duration.ofNanos(System.nanoTime() - startNanos));
-            }
-        } catch (InterruptedException e) {
-            log.debug("event=dns-health-check-ended url={}", endpoint);
+    private void check() {
+        long startNanos = System.nanoTime();
+        if (!probe()) {
+            failures.increment();
         }
+        duration.record(Duration.ofNanos(System.nanoTime() - startNanos));
     }
 
     /** Avoids {@code java.net.http}, which costs a small JVM about 16 MiB more resident memory. */

@@ -39,20 +39,12 @@ public final class HostsSetup implements PluginSetup {
         boolean fallthroughUnsupported = false;
         for (Directive line : directive.block()) {
             switch (line.keyword()) {
-                case "ttl" -> {
-                    line.singleArg();
-                    ttl = DirectiveArguments.integer(line.args().getFirst(), 1, 65_535);
-                }
+                case "ttl" -> ttl = DirectiveArguments.integer(line, 1, 65_535);
                 case "no_reverse" -> reverse = false;
-                case "reload" -> {
-                    line.singleArg();
-                    reloadInterval = DirectiveArguments.duration(line.args().getFirst());
-                }
+                case "reload" -> reloadInterval = DirectiveArguments.duration(line);
                 case "fallthrough" -> fallthrough = input.zonesOrAll(line.args());
-                case "fallthrough_unsupported" -> {
-                    line.requireNoArgs();
-                    fallthroughUnsupported = true;
-                }
+                case "fallthrough_unsupported" ->
+                        fallthroughUnsupported = DirectiveArguments.flag(line);
                 default -> {
                     if (!fallthrough.isEmpty()
                             || line.args().isEmpty()

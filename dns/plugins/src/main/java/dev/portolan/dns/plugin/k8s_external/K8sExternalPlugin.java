@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  */
 final class K8sExternalPlugin implements Plugin {
     private final ExternalZoneResponder.Settings settings;
-    private final Optional<List<DomainName>> fallthrough;
+    private final List<DomainName> fallthrough;
     private final Supplier<Optional<ServedCluster>> cluster;
 
     /**
@@ -31,7 +31,7 @@ final class K8sExternalPlugin implements Plugin {
      */
     K8sExternalPlugin(
             ExternalZoneResponder.Settings settings,
-            Optional<List<DomainName>> fallthrough,
+            List<DomainName> fallthrough,
             Supplier<Optional<ServedCluster>> cluster) {
         this.settings = settings;
         this.fallthrough = fallthrough;
@@ -64,7 +64,7 @@ final class K8sExternalPlugin implements Plugin {
         if (reply.code() != ResponseCode.NXDOMAIN) {
             return reply;
         }
-        if (fallthrough.isPresent() && fallthrough.get().stream().anyMatch(name::isWithin)) {
+        if (name.isWithinAny(fallthrough)) {
             return next.handle(request);
         }
         return isSynced ? reply : reply.withCode(ResponseCode.SERVFAIL);

@@ -28,19 +28,13 @@ public final class K8sExternalSetup implements PluginSetup {
         String apex = "dns";
         int ttl = 5;
         boolean headless = false;
-        Optional<List<DomainName>> fallthrough = Optional.empty();
+        List<DomainName> fallthrough = List.of();
         for (Directive line : directive.block()) {
             switch (line.keyword()) {
                 case "apex" -> apex = line.singleArg();
-                case "ttl" -> {
-                    line.singleArg();
-                    ttl = DirectiveArguments.integer(line.args().getFirst(), 0, MAX_TTL_SECONDS);
-                }
-                case "headless" -> {
-                    line.requireNoArgs();
-                    headless = true;
-                }
-                case "fallthrough" -> fallthrough = Optional.of(input.zonesOrAll(line.args()));
+                case "ttl" -> ttl = DirectiveArguments.integer(line, 0, MAX_TTL_SECONDS);
+                case "headless" -> headless = DirectiveArguments.flag(line);
+                case "fallthrough" -> fallthrough = input.zonesOrAll(line.args());
                 default -> throw directive.unknownProperty(line);
             }
         }

@@ -43,7 +43,7 @@ final class KubernetesOptionsParser {
     private Set<String> namespaces = Set.of();
     private String namespaceLabels = "";
     private String labels = "";
-    private Optional<List<DomainName>> fallthrough = Optional.empty();
+    private List<DomainName> fallthrough = List.of();
     private Duration startupTimeout = Duration.ofSeconds(5);
     private Optional<String> apiServerUrl = Optional.empty();
     private Optional<ApiServerAccess.TlsFiles> tls = Optional.empty();
@@ -65,10 +65,7 @@ final class KubernetesOptionsParser {
             case "multicluster" ->
                     clusterSetZones =
                             line.args().isEmpty() ? List.of() : input.zonesOrBlock(line.args());
-            case "ttl" -> {
-                line.singleArg();
-                ttlSeconds = DirectiveArguments.integer(line.args().getFirst(), 0, MAX_TTL_SECONDS);
-            }
+            case "ttl" -> ttlSeconds = DirectiveArguments.integer(line, 0, MAX_TTL_SECONDS);
             case "pods" -> podMode = parsePodMode(line);
             case "endpoint_pod_names" -> usePodNames = DirectiveArguments.flag(line);
             case "noendpoints" -> watchEndpoints = !DirectiveArguments.flag(line);
@@ -77,7 +74,7 @@ final class KubernetesOptionsParser {
             case "namespaces" -> namespaces = Set.copyOf(requireArgs(line));
             case "namespace_labels" -> namespaceLabels = parseSelector(line);
             case "labels" -> labels = parseSelector(line);
-            case "fallthrough" -> fallthrough = Optional.of(input.zonesOrAll(line.args()));
+            case "fallthrough" -> fallthrough = input.zonesOrAll(line.args());
             case "startup_timeout" -> {
                 requireArgs(line);
                 startupTimeout = DirectiveArguments.duration(line.args().getFirst());
@@ -100,9 +97,7 @@ final class KubernetesOptionsParser {
                 }
             }
             case "tls" -> {
-                if (args.size() != 3) {
-                    throw line.wrongArguments();
-                }
+                line.requireArgs(3, 3);
                 tls =
                         Optional.of(
                                 new ApiServerAccess.TlsFiles(
@@ -111,9 +106,7 @@ final class KubernetesOptionsParser {
                                         input.resolvePath(args.get(2))));
             }
             default -> {
-                if (args.size() > 2) {
-                    throw line.wrongArguments();
-                }
+                line.requireArgs(1, 2);
                 kubeconfig =
                         Optional.of(
                                 new ApiServerAccess.KubeconfigFile(

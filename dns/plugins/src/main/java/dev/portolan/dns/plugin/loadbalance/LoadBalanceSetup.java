@@ -36,8 +36,7 @@ public final class LoadBalanceSetup implements PluginSetup {
                     if (line.args().size() > 1) {
                         throw line.error("unexpected argument");
                     }
-                    line.singleArg();
-                    reloadInterval = DirectiveArguments.duration(line.args().getFirst());
+                    reloadInterval = DirectiveArguments.duration(line);
                 }
                 case "prefer" -> {
                     line.requireMinArgs(1);

@@ -22,7 +22,7 @@ final class CatalogRevisionPoller {
     private final ZoneChangeNotifier notifier;
     private Revision notifiedRevision = Revision.ZERO;
 
-    private CatalogRevisionPoller(
+    CatalogRevisionPoller(
             CatalogSource source, List<DomainName> zones, ZoneChangeNotifier notifier) {
         this.source = source;
         this.zones = List.copyOf(zones);
@@ -30,12 +30,8 @@ final class CatalogRevisionPoller {
     }
 
     /** Starts polling until the result is closed. */
-    static AutoCloseable start(
-            CatalogSource source, List<DomainName> zones, ZoneChangeNotifier notifier) {
-        return PeriodicPluginTask.every(
-                POLL_INTERVAL,
-                "dns-catalog-watch",
-                new CatalogRevisionPoller(source, zones, notifier)::poll);
+    AutoCloseable start() {
+        return PeriodicPluginTask.every(POLL_INTERVAL, "dns-catalog-watch", this::poll);
     }
 
     private void poll() {

@@ -178,21 +178,19 @@ final class ClusterSetResolver {
             return false;
         }
         String first = labels.getFirst();
-        return catalog.find(ServiceName.of(labels.get(2), labels.get(1)))
-                .filter(service ->
-                        first.startsWith("_")
-                                ? service.ports().stream()
-                                        .anyMatch(port ->
-                                                port.protocol()
-                                                        .equalsIgnoreCase(first.substring(1)))
-                                : settings.servesEndpoints()
-                                        && service.exporters().stream()
-                                                .filter(exporter ->
-                                                        exporter.cluster().value().equals(first))
-                                                .anyMatch(exporter ->
-                                                        !ServiceCatalog.readyEndpoints(exporter)
-                                                                .isEmpty()))
-                .isPresent();
+        ImportedService service =
+                catalog.find(ServiceName.of(labels.get(2), labels.get(1))).orElse(null);
+        if (service == null) {
+            return false;
+        }
+        if (first.startsWith("_")) {
+            return service.ports().stream()
+                    .anyMatch(port -> port.protocol().equalsIgnoreCase(first.substring(1)));
+        }
+        return settings.servesEndpoints()
+                && service.exporters().stream()
+                        .filter(exporter -> exporter.cluster().value().equals(first))
+                        .anyMatch(exporter -> !ServiceCatalog.readyEndpoints(exporter).isEmpty());
     }
 
     /**

@@ -8,7 +8,6 @@ import dev.portolan.dns.zone.AnswerRules;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The parsed options of a {@code portolan} directive.
@@ -24,7 +23,7 @@ record PortolanPluginSettings(
         NamingSchema schema,
         int ttlSeconds,
         boolean servesEndpoints,
-        Optional<List<DomainName>> fallthrough,
+        List<DomainName> fallthrough,
         AnswerOptions answerOptions,
         AnswerRules rules,
         List<InetAddress> serverAddresses) {
@@ -64,7 +63,7 @@ record PortolanPluginSettings(
 
     PortolanPluginSettings {
         zones = List.copyOf(zones);
-        fallthrough = fallthrough.map(List::copyOf);
+        fallthrough = List.copyOf(fallthrough);
         serverAddresses = List.copyOf(serverAddresses);
     }
 
@@ -78,6 +77,6 @@ record PortolanPluginSettings(
     }
 
     boolean fallsThrough(DomainName name) {
-        return fallthrough.isPresent() && fallthrough.get().stream().anyMatch(name::isWithin);
+        return name.isWithinAny(fallthrough);
     }
 }

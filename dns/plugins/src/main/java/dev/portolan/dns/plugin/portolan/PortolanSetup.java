@@ -82,19 +82,19 @@ public final class PortolanSetup implements PluginSetup {
         boolean ecsEnabled = false;
         boolean whyEnabled = false;
         Duration maxStaleness = PortolanPluginSettings.AnswerOptions.FOREVER;
-        Optional<List<DomainName>> fallthrough = Optional.empty();
+        List<DomainName> fallthrough = List.of();
         for (Directive line : directive.block()) {
             switch (line.keyword()) {
                 case "ttl" -> ttl = parseTtl(line);
                 case "schema" -> schema = parseSchema(line);
                 case "noendpoints" -> servesEndpoints = !DirectiveArguments.flag(line);
                 case "policy" -> policy = parsePolicy(line);
-                case "spill" -> spillPercent = parseNumber(line, 1, 100);
-                case "max_answers" -> maxAnswers = parseNumber(line, 1, 1_000);
+                case "spill" -> spillPercent = DirectiveArguments.integer(line, 1, 100);
+                case "max_answers" -> maxAnswers = DirectiveArguments.integer(line, 1, 1_000);
                 case "ecs" -> ecsEnabled = DirectiveArguments.flag(line);
-                case "stale" -> maxStaleness = DirectiveArguments.duration(line.singleToken());
+                case "stale" -> maxStaleness = DirectiveArguments.duration(line);
                 case "why" -> whyEnabled = DirectiveArguments.flag(line);
-                case "fallthrough" -> fallthrough = Optional.of(input.zonesOrAll(line.args()));
+                case "fallthrough" -> fallthrough = input.zonesOrAll(line.args());
                 case "kubeconfig" ->
                         throw line.error(
                                 "kubeconfig is not supported: services come from the control"
@@ -122,10 +122,10 @@ public final class PortolanSetup implements PluginSetup {
         input.context().readyWhen(name, () -> catalog.current().isPresent());
         List<DomainName> transferableZones =
                 zones.stream().filter(zone -> !PortolanPluginSettings.isReverse(zone)).toList();
-        input.context()
-                .addTask(() ->
-                        CatalogRevisionPoller.start(
-                                catalog, transferableZones, input.context().zoneChanges()));
+        var poller =
+                new CatalogRevisionPoller(
+                        catalog, transferableZones, input.context().zoneChanges());
+        input.context().addTask(poller::start);
         return Optional.of(
                 new PortolanPlugin(
                         name,
@@ -154,10 +154,6 @@ public final class PortolanSetup implements PluginSetup {
                 ? RoutingPreference.Nearest.FIRST
                 : new RoutingPreference.Nearest(
                         DirectiveArguments.integer(line.args().getLast(), 0, 60_000));
-    }
-
-    private static int parseNumber(Directive line, int min, int max) {
-        return DirectiveArguments.integer(line.singleToken(), min, max);
     }
 
     private static int parseTtl(Directive line) {

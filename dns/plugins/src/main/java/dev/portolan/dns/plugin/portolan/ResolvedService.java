@@ -74,6 +74,11 @@ record ResolvedService(
                             .flatMap(port -> port.findSameName(ports.get()).stream())
                             .toList();
         }
+
+        private ServiceSubset.SingleEndpoint endpoint() {
+            return new ServiceSubset.SingleEndpoint(
+                    labels.getFirst().toLowerCase(Locale.ROOT), labels.getLast());
+        }
     }
 
     static ResolvedService of(ServiceAnswer answer, boolean servesEndpoints) {
@@ -220,7 +225,7 @@ record ResolvedService(
                         matching);
             }
         }
-        return with().exists(!matching.isEmpty()).targets(matching).exporters(List.of()).build();
+        return narrowTo(matching);
     }
 
     /** Returns {@link #withEndpoint} for every endpoint, in linear time. */
@@ -230,17 +235,12 @@ record ResolvedService(
         return all.stream()
                 .collect(
                         Collectors.groupingBy(
-                                target ->
-                                        new ServiceSubset.SingleEndpoint(
-                                                target.labels().getFirst().toLowerCase(Locale.ROOT),
-                                                target.labels().getLast()),
-                                Collectors.collectingAndThen(
-                                        Collectors.toList(),
-                                        matching ->
-                                                with().exists(true)
-                                                        .targets(matching)
-                                                        .exporters(List.of())
-                                                        .build())));
+                                Target::endpoint,
+                                Collectors.collectingAndThen(Collectors.toList(), this::narrowTo)));
+    }
+
+    private ResolvedService narrowTo(List<Target> matching) {
+        return with().exists(!matching.isEmpty()).targets(matching).exporters(List.of()).build();
     }
 
     /**

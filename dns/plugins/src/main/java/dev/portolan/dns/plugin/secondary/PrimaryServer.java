@@ -61,9 +61,7 @@ interface PrimaryServer {
             key.ifPresent(resolver::setTSIGKey);
             Message reply =
                     resolver.send(
-                            Message.newQuery(
-                                    Record.newRecord(
-                                            new Name(zone.toWire()), Type.SOA, DClass.IN)));
+                            Message.newQuery(Record.newRecord(zone.toName(), Type.SOA, DClass.IN)));
             for (Record record : reply.getSection(Section.ANSWER)) {
                 if (record instanceof SOARecord soa) {
                     return soa.getSerial();
@@ -85,7 +83,7 @@ interface PrimaryServer {
                             e.toString());
                 }
             }
-            Name name = new Name(zone.toWire());
+            Name name = zone.toName();
             return run(ZoneTransferIn.newAXFR(name, address, key.orElse(null))).toZone(zone);
         }
 
@@ -93,7 +91,7 @@ interface PrimaryServer {
         private Zone transferIncrementally(DomainName zone, Zone previous) throws IOException {
             long serial = previous.timers().serial();
             return run(ZoneTransferIn.newIXFR(
-                            new Name(zone.toWire()), serial, false, address, key.orElse(null)))
+                            zone.toName(), serial, false, address, key.orElse(null)))
                     .applyTo(previous);
         }
 

@@ -8,7 +8,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.xbill.DNS.DNSSEC;
 import org.xbill.DNS.Master;
-import org.xbill.DNS.Name;
 import org.xbill.DNS.RRSIGRecord;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.TextParseException;
@@ -131,7 +130,7 @@ record SignedZoneFile(
             throw new NoSuchFileException(file.toString());
         }
         List<Record> records = new ArrayList<>();
-        try (Master master = new Master(file.toString(), new Name(zone.toWire()))) {
+        try (Master master = new Master(file.toString(), zone.toName())) {
             for (Record record = master.nextRecord();
                     record != null;
                     record = master.nextRecord()) {

@@ -129,8 +129,7 @@ public final class TemplateSetup implements PluginSetup {
                 case "authority" -> compileRecords(line, authority);
                 case "additional" -> compileRecords(line, additional);
                 case "rcode" -> {
-                    line.singleArg();
-                    CorefileToken token = line.args().getFirst();
+                    CorefileToken token = line.singleToken();
                     rcode =
                             ResponseCode.parse(token.text())
                                     .orElseThrow(() -> invalid(token, "response code"));

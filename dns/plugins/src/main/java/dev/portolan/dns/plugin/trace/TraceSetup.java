@@ -47,9 +47,7 @@ public final class TraceSetup implements PluginSetup {
         for (Directive line : directive.block()) {
             switch (line.keyword()) {
                 case "every" ->
-                        sampleEvery =
-                                DirectiveArguments.integer(
-                                        line.singleToken(), 0, Integer.MAX_VALUE);
+                        sampleEvery = DirectiveArguments.integer(line, 0, Integer.MAX_VALUE);
                 case "service" -> service = line.singleArg();
                 case "client_server" -> sharesClientSpan = parseClientServer(line, collector);
                 default -> export = parseExportOption(directive, line, export, collector);
@@ -147,7 +145,7 @@ public final class TraceSetup implements PluginSetup {
                             current.batchInterval(),
                             current.analyticsRate());
             case "zipkin_max_batch_interval" -> {
-                Duration interval = DirectiveArguments.duration(line.singleToken());
+                Duration interval = DirectiveArguments.duration(line);
                 yield new ExportOptions(
                         current.maxQueueSize(),
                         current.maxBatchSize(),
@@ -166,7 +164,7 @@ public final class TraceSetup implements PluginSetup {
 
     /** Parses a size. As in CoreDNS, zero selects the default. */
     private static int parseSize(Directive line, int defaultSize) {
-        int size = DirectiveArguments.integer(line.singleToken(), 0, Integer.MAX_VALUE);
+        int size = DirectiveArguments.integer(line, 0, Integer.MAX_VALUE);
         return size == 0 ? defaultSize : size;
     }
 

@@ -7,7 +7,6 @@ import org.slf4j.LoggerFactory;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
-import org.xbill.DNS.Name;
 import org.xbill.DNS.Opcode;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
@@ -112,9 +111,8 @@ final class NotifySender {
         return resolver.send(notifyMessage(target.zone()));
     }
 
-    private static Message notifyMessage(DomainName zone) throws IOException {
-        Message message =
-                Message.newQuery(Record.newRecord(new Name(zone.toWire()), Type.SOA, DClass.IN));
+    private static Message notifyMessage(DomainName zone) {
+        Message message = Message.newQuery(Record.newRecord(zone.toName(), Type.SOA, DClass.IN));
         message.getHeader().setOpcode(Opcode.NOTIFY);
         message.getHeader().unsetFlag(Flags.RD);
         message.getHeader().setFlag(Flags.AA);

@@ -152,7 +152,7 @@ abstract class GlobalNameFixture {
                                                 DomainName.parse("ns1.example.org."),
                                                 List.of(new byte[] {(byte) 192, 0, 2, 53}))),
                                 101,
-                                fallthrough),
+                                fallthrough.orElse(List.of())),
                         () -> Optional.of(catalog),
                         ClientLocation.anywhere(),
                         new Random(1));

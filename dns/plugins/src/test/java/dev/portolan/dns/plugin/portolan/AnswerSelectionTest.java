@@ -132,7 +132,7 @@ final class AnswerSelectionTest {
                         NamingSchema.MCS,
                         5,
                         true,
-                        Optional.empty(),
+                        List.of(),
                         options,
                         AnswerRules.COREDNS,
                         List.of()),

@@ -19,7 +19,6 @@ import org.xbill.DNS.Type;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -52,7 +51,7 @@ class ClusterSetConformanceTest {
                         NamingSchema.MCS,
                         5,
                         true,
-                        Optional.empty(),
+                        List.of(),
                         PortolanPluginSettings.AnswerOptions.DEFAULT,
                         AnswerRules.COREDNS,
                         List.of());

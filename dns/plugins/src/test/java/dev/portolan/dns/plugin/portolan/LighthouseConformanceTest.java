@@ -80,7 +80,7 @@ class LighthouseConformanceTest {
                                 NamingSchema.LIGHTHOUSE,
                                 5,
                                 true,
-                                Optional.of(fallthrough).filter(zones -> !zones.isEmpty()),
+                                fallthrough,
                                 PortolanPluginSettings.AnswerOptions.DEFAULT,
                                 AnswerRules.COREDNS,
                                 List.of()),

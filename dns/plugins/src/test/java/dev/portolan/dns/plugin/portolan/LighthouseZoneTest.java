@@ -77,7 +77,7 @@ class LighthouseZoneTest {
                         schema,
                         5,
                         true,
-                        Optional.empty(),
+                        List.of(),
                         PortolanPluginSettings.AnswerOptions.DEFAULT,
                         AnswerRules.COREDNS,
                         List.of());

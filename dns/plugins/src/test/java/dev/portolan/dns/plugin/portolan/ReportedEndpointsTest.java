@@ -213,7 +213,7 @@ final class ReportedEndpointsTest {
                         NamingSchema.MCS,
                         5,
                         true,
-                        Optional.empty(),
+                        List.of(),
                         PortolanPluginSettings.AnswerOptions.DEFAULT,
                         AnswerRules.COREDNS,
                         List.of()),

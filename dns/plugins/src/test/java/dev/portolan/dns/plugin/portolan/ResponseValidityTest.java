@@ -47,7 +47,7 @@ final class ResponseValidityTest {
                             NamingSchema.MCS,
                             5,
                             true,
-                            Optional.empty(),
+                            List.of(),
                             new PortolanPluginSettings.AnswerOptions(
                                     80,
                                     RoutingPreference.Nearest.FIRST,
