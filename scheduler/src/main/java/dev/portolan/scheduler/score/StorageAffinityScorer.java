@@ -52,22 +52,21 @@ public final class StorageAffinityScorer implements ClusterScorer {
     @Override
     public String explain(SchedulingContext context, int cluster) {
         return copyOn(context, cluster)
-                .map(volume ->
-                        volume.primary()
-                                ? "primary of its volumes"
-                                : String.format(
-                                        Locale.ROOT,
-                                        "replica %s behind, RPO %.1f s, %s",
-                                        volume.lag()
-                                                .map(lag ->
-                                                        String.format(
-                                                                Locale.ROOT,
-                                                                "%.1f s",
-                                                                lag.toMillis() / 1000.0))
-                                                .orElse("an unknown time"),
-                                        volume.rpo().toMillis() / 1000.0,
-                                        volume.verified() ? "verified" : "not verified"))
+                .map(StorageAffinityScorer::describe)
                 .orElse("no copy of its volumes");
+    }
+
+    private static String describe(VolumeLocation volume) {
+        if (volume.primary()) {
+            return "primary of its volumes";
+        }
+        String lag = volume.lag().map(StorageAffinityScorer::seconds).orElse("an unknown time");
+        String state = volume.verified() ? "verified" : "not verified";
+        return "replica " + lag + " behind, RPO " + seconds(volume.rpo()) + ", " + state;
+    }
+
+    private static String seconds(Duration duration) {
+        return String.format(Locale.ROOT, "%.1f s", duration.toMillis() / 1000.0);
     }
 
     private static double freshness(Duration lag, VolumeLocation volume) {

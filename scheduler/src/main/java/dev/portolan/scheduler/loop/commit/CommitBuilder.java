@@ -131,12 +131,8 @@ public final class CommitBuilder {
                         + current.replicasWithVolumes().keySet();
         PlacementRenderer.Rendered next =
                 PlacementRenderer.stopped(stored.orElseThrow(), reason, now);
-        inFlight.put(next.placement());
         return Optional.of(
-                new SchedulingEffect.Commit(
-                        commitRequest(key, next, stored, template, term),
-                        new SchedulingEffect.RecordEvent(
-                                template, Severity.Warning, "VolumesRetained", reason)));
+                beginCommit(key, next, warning(template, "VolumesRetained", reason), term));
     }
 
     /**
@@ -177,12 +173,7 @@ public final class CommitBuilder {
         PlacementRenderer.Rendered next =
                 PlacementRenderer.preempted(
                         stored.orElseThrow(), remaining, workload.hasPersistentData(), reason, now);
-        inFlight.put(next.placement());
-        return Optional.of(
-                new SchedulingEffect.Commit(
-                        commitRequest(key, next, stored, template, term),
-                        new SchedulingEffect.RecordEvent(
-                                template, Severity.Warning, "Evicted", reason)));
+        return Optional.of(beginCommit(key, next, warning(template, "Evicted", reason), term));
     }
 
     private boolean mustLeave(ClusterName cluster, List<Toleration> tolerations) {
@@ -246,28 +237,16 @@ public final class CommitBuilder {
         ResourceKey key = placement.key();
         boolean hasPersistentData =
                 workloads.get(key).filter(Workload::hasPersistentData).isPresent();
-        return workloads
-                .template(key)
-                .flatMap(template ->
-                        cache.get(key)
-                                .map(stored -> {
-                                    PlacementRenderer.Rendered next =
-                                            PlacementRenderer.preempted(
-                                                    stored,
-                                                    remaining,
-                                                    hasPersistentData,
-                                                    reason,
-                                                    now);
-                                    inFlight.put(next.placement());
-                                    return new SchedulingEffect.Commit(
-                                            commitRequest(
-                                                    key, next, Optional.of(stored), template, term),
-                                            new SchedulingEffect.RecordEvent(
-                                                    template,
-                                                    Severity.Warning,
-                                                    "Preempted",
-                                                    reason));
-                                }));
+        Optional<StoredObject> template = workloads.template(key);
+        Optional<StoredObject> stored = cache.get(key);
+        if (template.isEmpty() || stored.isEmpty()) {
+            return Optional.empty();
+        }
+        PlacementRenderer.Rendered next =
+                PlacementRenderer.preempted(
+                        stored.get(), remaining, hasPersistentData, reason, now);
+        return Optional.of(
+                beginCommit(key, next, warning(template.get(), "Preempted", reason), term));
     }
 
     private SchedulingEffect.Commit commitEffect(
@@ -294,9 +273,7 @@ public final class CommitBuilder {
                         sequence);
         SizeLimit.require(
                 "the Placement", next.content().memoryBytes(), MAX_PLACEMENT_BYTES, "bytes");
-        inFlight.put(next.placement());
-        return new SchedulingEffect.Commit(
-                commitRequest(key, next, stored, template, term), eventFor(template, plan));
+        return beginCommit(key, next, eventFor(template, plan), term);
     }
 
     /**
@@ -307,16 +284,13 @@ public final class CommitBuilder {
         if (plan.unplaced() > 0
                 || (plan.clusters().isEmpty()
                         && plan.refusals().containsKey(PlacementVerdict.NOT_PERMITTED))) {
-            return new SchedulingEffect.RecordEvent(
-                    template, Severity.Warning, "Unplaced", plan.reason());
+            return warning(template, "Unplaced", plan.reason());
         }
         if (plan.refusals().containsKey(PlacementVerdict.OVERRIDE_FAILS)) {
-            return new SchedulingEffect.RecordEvent(
-                    template, Severity.Warning, "OverrideFailed", plan.reason());
+            return warning(template, "OverrideFailed", plan.reason());
         }
         if (HeldRequests.isReportedIn(plan.reason())) {
-            return new SchedulingEffect.RecordEvent(
-                    template, Severity.Warning, "RequestsDoNotFit", plan.reason());
+            return warning(template, "RequestsDoNotFit", plan.reason());
         }
         if (plan.workload().request().pods() == 0
                 && plan.refusals().containsKey(PlacementVerdict.KIND_NOT_SERVED)) {
@@ -327,24 +301,28 @@ public final class CommitBuilder {
                             .limit(MAX_CLUSTERS_PER_EVENT)
                             .map(PlacementVerdict::reason)
                             .collect(Collectors.joining(". "));
-            return new SchedulingEffect.RecordEvent(
-                    template, Severity.Warning, "KindNotServed", skipped);
+            return warning(template, "KindNotServed", skipped);
         }
         return new SchedulingEffect.RecordEvent(template, Severity.Normal, "Placed", plan.reason());
     }
 
-    private static PlanCommitter.Commit commitRequest(
+    private static SchedulingEffect.RecordEvent warning(
+            StoredObject template, String reason, String message) {
+        return new SchedulingEffect.RecordEvent(template, Severity.Warning, reason, message);
+    }
+
+    /** Marks a placement as in flight and returns its commit. The event names the template. */
+    private SchedulingEffect.Commit beginCommit(
             ResourceKey key,
             PlacementRenderer.Rendered next,
-            Optional<StoredObject> stored,
-            StoredObject template,
+            SchedulingEffect.RecordEvent event,
             Term term) {
-        return new PlanCommitter.Commit(
-                key,
-                next.content(),
-                stored.map(StoredObject::revision),
-                template.key(),
-                template.revision(),
-                term);
+        inFlight.put(next.placement());
+        StoredObject template = event.involvedObject();
+        Optional<Revision> expected = cache.get(key).map(StoredObject::revision);
+        return new SchedulingEffect.Commit(
+                new PlanCommitter.Commit(
+                        key, next.content(), expected, template.key(), template.revision(), term),
+                event);
     }
 }

@@ -99,7 +99,12 @@ public final class PlacementRenderer {
     }
 
     /** A new version of a placement, both as a model value and as the document to store. */
-    public record Rendered(Placement placement, Document content) {}
+    public record Rendered(Placement placement, Document content) {
+        private static Rendered of(ObjectNode root) {
+            Document content = Document.wrap(root);
+            return new Rendered(Placement.read(content), content);
+        }
+    }
 
     static Rendered render(
             Plan plan,
@@ -159,30 +164,22 @@ public final class PlacementRenderer {
                 ClusterReplicas.total(before.spec().clusters()) - ClusterReplicas.total(remaining);
         List<Placement.Decision> history =
                 prependToHistory(before.status(), remaining, reason, now);
-        Document content =
-                stored.content()
-                        .edit(root -> {
-                            overrideClusters(root, remaining);
-                            ObjectNode status = root.withObject("/status");
-                            status.put("unplaced", before.status().unplaced() + evicted);
-                            status.put("preempted", before.status().preempted() + evicted);
-                            if (hasPersistentData) {
-                                setRetainedVolumes(status, before.volumesRetainedAfter(remaining));
-                            }
-                            status.put("reason", reason);
-                            status.set("history", Json.array(history));
-                            status.set(
-                                    "conditions",
-                                    Json.array(
-                                            Condition.of(
-                                                            Placement.SCHEDULED,
-                                                            false,
-                                                            "Preempted",
-                                                            reason,
-                                                            now)
-                                                    .mergeInto(before.status().conditions())));
-                        });
-        return new Rendered(Placement.read(content), content);
+        ObjectNode root = stored.content().mutableCopy();
+        overrideClusters(root, remaining);
+        ObjectNode status = root.withObject("/status");
+        status.put("unplaced", before.status().unplaced() + evicted);
+        status.put("preempted", before.status().preempted() + evicted);
+        if (hasPersistentData) {
+            setRetainedVolumes(status, before.volumesRetainedAfter(remaining));
+        }
+        status.put("reason", reason);
+        status.set("history", Json.array(history));
+        status.set(
+                "conditions",
+                Json.array(
+                        Condition.of(Placement.SCHEDULED, false, "Preempted", reason, now)
+                                .mergeInto(before.status().conditions())));
+        return Rendered.of(root);
     }
 
     /** Returns a placement without policy and replicas that still records where the volumes are. */
@@ -191,32 +188,17 @@ public final class PlacementRenderer {
         Condition unscheduled =
                 Condition.of(
                         Placement.SCHEDULED, false, UnselectedObjectReporter.REASON, reason, now);
-        Document content =
-                stored.content()
-                        .edit(root -> {
-                            overrideClusters(root, List.of());
-                            root.withObject("/spec").put("policy", "").put("replicas", 0);
-                            ObjectNode status = root.withObject("/status");
-                            status.remove(
-                                    List.of(
-                                            "nominated",
-                                            "preempted",
-                                            "verdicts",
-                                            "refusals",
-                                            "opinions"));
-                            status.put("unplaced", 0).put("reason", reason);
-                            setRetainedVolumes(status, before.volumesRetainedAfter(List.of()));
-                            status.set(
-                                    "history",
-                                    Json.array(
-                                            prependToHistory(
-                                                    before.status(), List.of(), reason, now)));
-                            status.set(
-                                    "conditions",
-                                    Json.array(
-                                            unscheduled.mergeInto(before.status().conditions())));
-                        });
-        return new Rendered(Placement.read(content), content);
+        ObjectNode root = stored.content().mutableCopy();
+        overrideClusters(root, List.of());
+        root.withObject("/spec").put("policy", "").put("replicas", 0);
+        ObjectNode status = root.withObject("/status");
+        status.remove(List.of("nominated", "preempted", "verdicts", "refusals", "opinions"));
+        status.put("unplaced", 0).put("reason", reason);
+        setRetainedVolumes(status, before.volumesRetainedAfter(List.of()));
+        status.set(
+                "history", Json.array(prependToHistory(before.status(), List.of(), reason, now)));
+        status.set("conditions", Json.array(unscheduled.mergeInto(before.status().conditions())));
+        return Rendered.of(root);
     }
 
     /** Returns the placement after a rebalance has moved replicas. */
@@ -226,16 +208,13 @@ public final class PlacementRenderer {
         int placed = ClusterReplicas.total(Placement.read(stored.content()).spec().clusters());
         int unplaced = Math.max(0, before.unplaced() - (ClusterReplicas.total(clusters) - placed));
         List<Placement.Decision> history = prependToHistory(before, clusters, reason, now);
-        Document content =
-                stored.content()
-                        .edit(root -> {
-                            overrideClusters(root, clusters);
-                            ObjectNode status = root.withObject("/status");
-                            status.put("unplaced", unplaced);
-                            status.put("reason", reason);
-                            status.set("history", Json.array(history));
-                        });
-        return new Rendered(Placement.read(content), content);
+        ObjectNode root = stored.content().mutableCopy();
+        overrideClusters(root, clusters);
+        ObjectNode status = root.withObject("/status");
+        status.put("unplaced", unplaced);
+        status.put("reason", reason);
+        status.set("history", Json.array(history));
+        return Rendered.of(root);
     }
 
     /**

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -41,7 +42,15 @@ public final class WorkQueue {
     private final InFlightPlacements inFlight;
     private final SchedulingView view;
     private final WatchEventClassifier classifier = new WatchEventClassifier();
-    private final CapacityLimitedPlacements capacityLimited = new CapacityLimitedPlacements();
+
+    /**
+     * The placements that have no unplaced replicas but could improve with more capacity, according
+     * to their latest plan, whether or not it was committed. Either some replicas remain on a
+     * cluster that they should leave because they fit nowhere else, or a cluster that should get
+     * replicas is full. They are retried when capacity is freed.
+     */
+    private final Set<ResourceKey> capacityLimited = new TreeSet<>();
+
     private final FairWorkQueue queue = new FairWorkQueue();
     private final Set<AffinityChange> affinityChanges = new LinkedHashSet<>();
 
@@ -259,7 +268,11 @@ public final class WorkQueue {
      * Records whether the latest plan for a placement, committed or not, was limited by capacity.
      */
     public void onDecision(ResourceKey placement, Plan plan) {
-        capacityLimited.update(placement, plan);
+        if (plan.capacityLimited()) {
+            capacityLimited.add(placement);
+        } else {
+            capacityLimited.remove(placement);
+        }
     }
 
     /** Stops retrying a dropped placement when capacity is freed. */
@@ -276,7 +289,7 @@ public final class WorkQueue {
                     queue.add(key);
                 }
             });
-            queue.addAll(capacityLimited.placements());
+            queue.addAll(capacityLimited);
         }
     }
 

@@ -25,6 +25,7 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
+import dev.portolan.model.workload.WorkloadRef;
 import dev.portolan.scheduler.loop.commit.PlacementRenderer;
 import dev.portolan.scheduler.loop.rebalancing.RebalanceStateMachine.Transition;
 
@@ -199,49 +200,38 @@ public final class RebalanceController implements Reconciler<ResourceKey> {
                                         requests.getOrDefault(entry.getKey(), Optional.empty())))
                         .toList();
         findTemplate(placement)
-                .ifPresent(template -> {
-                    PlanCommitter.Outcome outcome =
-                            committer.commit(
-                                    new PlanCommitter.Commit(
-                                            stored.key(),
-                                            PlacementRenderer.moved(
-                                                            stored,
-                                                            clusters,
-                                                            reason.toString(),
-                                                            now)
-                                                    .content(),
-                                            Optional.of(stored.revision()),
-                                            template.key(),
-                                            template.revision(),
-                                            term));
-                    LOG.info(
-                            "event=moved placement={} reason=\"{}\" outcome={}",
-                            stored.key(),
-                            reason,
-                            outcome);
-                    if (outcome instanceof PlanCommitter.Committed) {
-                        events.record(
-                                template, EventSink.Severity.Normal, "Moved", reason.toString());
-                    }
-                });
+                .ifPresent(template -> commit(stored, template, clusters, reason.toString(), now));
+    }
+
+    private void commit(
+            StoredObject stored,
+            StoredObject template,
+            List<ClusterReplicas> clusters,
+            String reason,
+            Instant now) {
+        PlanCommitter.Outcome outcome =
+                committer.commit(
+                        new PlanCommitter.Commit(
+                                stored.key(),
+                                PlacementRenderer.moved(stored, clusters, reason, now).content(),
+                                Optional.of(stored.revision()),
+                                template.key(),
+                                template.revision(),
+                                term));
+        LOG.info(
+                "event=moved placement={} reason=\"{}\" outcome={}", stored.key(), reason, outcome);
+        if (outcome instanceof PlanCommitter.Committed) {
+            events.record(template, EventSink.Severity.Normal, "Moved", reason);
+        }
     }
 
     private Optional<StoredObject> findTemplate(Placement placement) {
+        WorkloadRef workload = placement.workload();
         return store.types().stream()
-                .flatMap(type ->
-                        store
-                                .get(
-                                        new ResourceKey(
-                                                type,
-                                                placement.namespace(),
-                                                placement.spec().workload().name()),
-                                        ReadConsistency.LOCAL)
-                                .stream())
-                .filter(object ->
-                        object.content().kind().equals(placement.spec().workload().kind())
-                                && object.content()
-                                        .apiVersion()
-                                        .equals(placement.spec().workload().apiVersion()))
+                .map(type -> new ResourceKey(type, workload.namespace(), workload.name()))
+                .flatMap(key -> store.get(key, ReadConsistency.LOCAL).stream())
+                .filter(object -> object.content().kind().equals(workload.kind()))
+                .filter(object -> object.content().apiVersion().equals(workload.apiVersion()))
                 .findFirst();
     }
 }

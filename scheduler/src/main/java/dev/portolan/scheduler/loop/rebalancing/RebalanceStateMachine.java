@@ -59,17 +59,13 @@ final class RebalanceStateMachine {
                 if (notReady.isEmpty()) {
                     yield Optional.of(startWave(rebalance.spec(), status, planner, now));
                 }
-                yield now.isBefore(status.since().plus(READY_TIMEOUT))
-                        ? Optional.empty()
-                        : Optional.of(
-                                finish(
-                                        status,
-                                        Phase.Stopped,
-                                        "moved workloads are not ready after "
-                                                + READY_TIMEOUT.toMinutes()
-                                                + " minutes: "
-                                                + String.join(", ", notReady),
-                                        now));
+                if (now.isBefore(status.since().plus(READY_TIMEOUT))) {
+                    yield Optional.empty();
+                }
+                String message =
+                        "moved workloads are not ready after %s minutes: %s"
+                                .formatted(READY_TIMEOUT.toMinutes(), String.join(", ", notReady));
+                yield Optional.of(finish(status, Phase.Stopped, message, now));
             }
             case Done, Stopped ->
                     rebalance

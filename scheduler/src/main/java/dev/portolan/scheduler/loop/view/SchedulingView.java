@@ -131,24 +131,17 @@ public final class SchedulingView {
             return Optional.empty();
         }
         refresh();
-        lastOverridden =
-                templates
-                        .get()
-                        .map(template ->
-                                lastOverridden
-                                        .filter(last ->
-                                                last.isFor(
-                                                        template,
-                                                        workload,
-                                                        policy,
-                                                        fleet.members()))
-                                        .orElseGet(() ->
-                                                new OverriddenWorkload(
-                                                        cache.workloadReader(),
-                                                        template,
-                                                        workload,
-                                                        policy,
-                                                        fleet.members())));
+        Document template = templates.get().orElse(null);
+        List<MemberCluster> members = fleet.members();
+        if (template == null) {
+            lastOverridden = Optional.empty();
+        } else if (lastOverridden.isEmpty()
+                || !lastOverridden.get().isFor(template, workload, policy, members)) {
+            lastOverridden =
+                    Optional.of(
+                            new OverriddenWorkload(
+                                    cache.workloadReader(), template, workload, policy, members));
+        }
         return lastOverridden;
     }
 

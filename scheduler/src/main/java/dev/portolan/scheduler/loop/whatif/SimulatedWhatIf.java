@@ -145,20 +145,11 @@ public final class SimulatedWhatIf implements WhatIf {
     private static List<Write> writesFor(Hypothesis hypothesis, StoreState state) {
         return switch (hypothesis) {
             case ClusterLost lost -> simulateLoss(lost.cluster(), state);
-            case ClusterDrained drained ->
-                    List.of(
-                            edit(
-                                    requireMember(drained.cluster(), state),
-                                    root ->
-                                            root.withObject("/spec")
-                                                    .withArray("taints")
-                                                    .add(
-                                                            Json.tree(
-                                                                    new Taint(
-                                                                            Taint.DRAINED,
-                                                                            "",
-                                                                            Taint.Effect
-                                                                                    .NoExecute)))));
+            case ClusterDrained drained -> {
+                ObjectNode taint = Json.tree(new Taint(Taint.DRAINED, "", Taint.Effect.NoExecute));
+                StoredObject member = requireMember(drained.cluster(), state);
+                yield List.of(edit(member, root -> root.withArray("/spec/taints").add(taint)));
+            }
             case ClusterJoined joined -> {
                 MemberCluster member = MemberCluster.read(joined.member());
                 ResourceKey key = MemberCluster.key(member.name());
