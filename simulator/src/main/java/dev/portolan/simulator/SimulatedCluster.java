@@ -80,7 +80,13 @@ public final class SimulatedCluster implements AutoCloseable {
     private final List<MemberProgram> programs = new CopyOnWriteArrayList<>();
     private Lifecycle lifecycle = Lifecycle.RUNNING; // guarded by this
 
-    private SimulatedCluster(
+    /**
+     * Starts a member, and returns once its API is listening.
+     *
+     * @param directory the root directory of its volumes
+     * @param random the source of tokens and UIDs; must be thread-safe
+     */
+    SimulatedCluster(
             SimulatedMemberSpec spec,
             SimulatedFleetSpec fleet,
             Path directory,
@@ -126,26 +132,8 @@ public final class SimulatedCluster implements AutoCloseable {
         driver =
                 new SimulatedClusterDriver(
                         spec.name(), store, controllers, journals, pauseLock, clock);
-    }
-
-    /**
-     * Starts a member, and returns once its API is listening.
-     *
-     * @param directory the root directory of its volumes
-     * @param random the source of tokens and UIDs; must be thread-safe
-     */
-    static SimulatedCluster start(
-            SimulatedMemberSpec spec,
-            SimulatedFleetSpec fleet,
-            Path directory,
-            SimulatedNetwork network,
-            Vertx vertx,
-            InstantSource clock,
-            RandomGenerator random) {
-        var cluster = new SimulatedCluster(spec, fleet, directory, network, vertx, clock, random);
-        cluster.driver.start();
-        LOG.info("event=member-started member={} api={}", spec.name(), cluster.apiUrl());
-        return cluster;
+        driver.start();
+        LOG.info("event=member-started member={} api={}", spec.name(), apiUrl());
     }
 
     public ClusterName name() {

@@ -56,7 +56,7 @@ public final class SimulatedFleet implements AutoCloseable {
                 Path memberDirectory = directory.resolve(member.name().value());
                 starting.add(
                         executor.submit(() ->
-                                SimulatedCluster.start(
+                                new SimulatedCluster(
                                         member,
                                         spec,
                                         memberDirectory,

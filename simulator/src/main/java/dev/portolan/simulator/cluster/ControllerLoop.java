@@ -1,5 +1,7 @@
 package dev.portolan.simulator.cluster;
 
+import com.google.common.collect.Comparators;
+
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoreException;
@@ -87,7 +89,9 @@ public final class ControllerLoop {
 
     /** Marks all running pods as restarting, as after a power loss. */
     public void afterPowerLoss(Instant now) {
-        SimulatedKubelet.afterPowerLoss(ControllerSnapshot.of(store), now).forEach(this::write);
+        var pass = new ControllerPass(ControllerSnapshot.of(store), now);
+        SimulatedKubelet.afterPowerLoss(pass);
+        execute(SimulatedKubelet.class, pass);
     }
 
     /** Runs each controller once. Each sees the writes of the previous ones. */
@@ -95,37 +99,35 @@ public final class ControllerLoop {
         Revision before = store.revision();
         boolean changed = false;
         retryNeeded = false;
-        requeueAt = Optional.empty();
+        Instant next = Instant.MAX;
         ControllerSnapshot snapshot = ControllerSnapshot.of(store);
         for (SimulatedController controller : controllers) {
             if (!store.revision().equals(snapshot.revision())) {
                 snapshot = ControllerSnapshot.of(store);
             }
-            ControllerResult result = controller.reconcileAll(snapshot, now);
-            changed |= execute(controller, result);
-            if (requeueAt.isEmpty()
-                    || result.requeueAt().map(requeueAt.get()::isAfter).orElse(false)) {
-                requeueAt = result.requeueAt().or(() -> requeueAt);
-            }
+            var pass = new ControllerPass(snapshot, now);
+            controller.reconcileAll(pass);
+            changed |= execute(controller.getClass(), pass);
+            next = Comparators.min(next, pass.requeueTime());
         }
-        if (retryNeeded) {
-            requeueAt = Optional.of(now.plus(RETRY_DELAY));
-        }
+        requeueAt =
+                Optional.of(retryNeeded ? now.plus(RETRY_DELAY) : next)
+                        .filter(Instant.MAX::isAfter);
         if (!changed && store.revision().equals(before)) {
             convergedRevision = Optional.of(before);
         }
     }
 
-    private boolean execute(SimulatedController controller, ControllerResult result) {
+    private boolean execute(Class<?> controller, ControllerPass pass) {
         boolean changed = false;
-        for (ControllerEffect effect : result.effects()) {
+        for (ControllerEffect effect : pass.effects()) {
             try {
                 changed |= execute(effect);
             } catch (IOException e) {
                 LOG.error(
                         "event=effect-failed member={} controller={} effect={}",
                         member,
-                        controller.getClass().getSimpleName(),
+                        controller.getSimpleName(),
                         effect,
                         e);
                 // Later effects depend on this one, so skip them and retry all.

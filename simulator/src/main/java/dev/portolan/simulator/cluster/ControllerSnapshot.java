@@ -1,5 +1,7 @@
 package dev.portolan.simulator.cluster;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
@@ -8,6 +10,7 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,13 +27,22 @@ import java.util.TreeMap;
 final class ControllerSnapshot {
     private final Revision revision;
     private final Map<ResourceType, SortedMap<ResourceKey, StoredObject>> objects;
-    private final Map<String, List<StoredObject>> byOwner;
+    private final Map<String, List<StoredObject>> byOwner = new HashMap<>();
+    private final Map<String, StoredObject> byUid = new HashMap<>();
 
     private ControllerSnapshot(
             Revision revision, Map<ResourceType, SortedMap<ResourceKey, StoredObject>> objects) {
         this.revision = revision;
         this.objects = objects;
-        this.byOwner = OwnerLookup.indexByOwnerUid(objects.values());
+        objects.values().forEach(ofType -> ofType.values().forEach(this::index));
+    }
+
+    private void index(StoredObject object) {
+        byUid.put(object.content().uid(), object);
+        for (JsonNode reference : object.content().at("metadata", "ownerReferences")) {
+            byOwner.computeIfAbsent(reference.path("uid").asText(), _ -> new ArrayList<>())
+                    .add(object);
+        }
     }
 
     /** Lists all objects in the store, at {@link #revision()} or slightly later. */
@@ -92,11 +104,6 @@ final class ControllerSnapshot {
 
     /** Returns all objects by UID. */
     Map<String, StoredObject> byUid() {
-        Map<String, StoredObject> uids = new HashMap<>();
-        objects.values()
-                .forEach(ofType ->
-                        ofType.values()
-                                .forEach(object -> uids.put(object.content().uid(), object)));
-        return uids;
+        return byUid;
     }
 }

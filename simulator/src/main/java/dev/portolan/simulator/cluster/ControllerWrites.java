@@ -2,6 +2,7 @@ package dev.portolan.simulator.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.hash.Hashing;
 
 import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
@@ -14,10 +15,10 @@ import dev.portolan.model.resource.Write;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.zip.CRC32C;
 
 /**
  * Builds the objects and store writes of the simulated controllers, with the metadata that an API
@@ -59,17 +60,21 @@ final class ControllerWrites {
     static ObjectNode podFromTemplate(StoredObject owner, String name, Instant now) {
         ObjectNode pod = newObject("v1", "Pod", owner.key().namespace(), name, now);
         JsonNode template = owner.content().at("spec", "template");
-        ObjectNode metadata =
-                pod.withObject("/metadata").put("generateName", owner.key().name() + "-");
-        for (String field : new String[] {"labels", "annotations"}) {
-            if (template.path("metadata").path(field).isObject()) {
-                metadata.set(field, template.path("metadata").path(field).deepCopy());
+        pod.withObject("/metadata").put("generateName", owner.key().name() + "-");
+        copyTemplate(template, pod);
+        setController(pod, owner);
+        return pod;
+    }
+
+    /** Makes {@code draft} a pending instance of a pod or claim template. */
+    static void copyTemplate(JsonNode template, ObjectNode draft) {
+        for (String field : List.of("labels", "annotations")) {
+            if (template.path("metadata").path(field) instanceof ObjectNode values) {
+                draft.withObject("/metadata").set(field, values.deepCopy());
             }
         }
-        setController(pod, owner);
-        pod.set("spec", template.path("spec").deepCopy());
-        pod.putObject("status").put("phase", "Pending");
-        return pod;
+        draft.set("spec", template.path("spec").deepCopy());
+        draft.putObject("status").put("phase", "Pending");
     }
 
     static Write create(ResourceType type, ObjectNode draft) {
@@ -136,7 +141,7 @@ final class ControllerWrites {
      */
     static String nameSuffix(String seed) {
         var hash = new StringBuilder();
-        long remaining = Integer.toUnsignedLong(crc32c(seed));
+        long remaining = Hashing.crc32c().hashString(seed, StandardCharsets.UTF_8).padToLong();
         for (int i = 0; i < SUFFIX_LENGTH; i++) {
             hash.append(NAME_ALPHABET.charAt((int) (remaining % NAME_ALPHABET.length())));
             remaining /= NAME_ALPHABET.length();
@@ -147,11 +152,5 @@ final class ControllerWrites {
     /** Formats a time as Kubernetes does, in whole seconds. */
     static String timestamp(Instant now) {
         return now.truncatedTo(ChronoUnit.SECONDS).toString();
-    }
-
-    private static int crc32c(String seed) {
-        var crc = new CRC32C();
-        crc.update(seed.getBytes(StandardCharsets.UTF_8));
-        return (int) crc.getValue();
     }
 }

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -19,31 +18,23 @@ final class DaemonSetController implements SimulatedController {
     private static final String HASH_LABEL = "controller-revision-hash";
 
     @Override
-    public ControllerResult reconcileAll(ControllerSnapshot snapshot, Instant now) {
-        var result = new ControllerResult.Builder();
-        for (StoredObject daemonSet : snapshot.list(ResourceType.DAEMON_SETS)) {
-            if (!ControllerWrites.isTerminating(daemonSet)) {
-                reconcile(daemonSet, snapshot, now, result);
-            }
+    public void reconcileAll(ControllerPass pass) {
+        for (StoredObject daemonSet : pass.live(ResourceType.DAEMON_SETS)) {
+            reconcile(daemonSet, pass);
         }
-        return result.build();
     }
 
-    private static void reconcile(
-            StoredObject daemonSet,
-            ControllerSnapshot snapshot,
-            Instant now,
-            ControllerResult.Builder result) {
+    private static void reconcile(StoredObject daemonSet, ControllerPass pass) {
         String hash = PodTemplateHash.of(daemonSet.content());
         List<String> nodes =
-                snapshot.list(ResourceType.NODES).stream()
+                pass.snapshot().list(ResourceType.NODES).stream()
                         .filter(node ->
                                 PodScheduler.matchesNode(
                                         daemonSet.content().at("spec", "template", "spec"),
                                         node.content().labels()))
                         .map(node -> node.key().name())
                         .toList();
-        List<StoredObject> pods = snapshot.controlledBy(daemonSet, ResourceType.PODS);
+        List<StoredObject> pods = pass.snapshot().controlledBy(daemonSet, ResourceType.PODS);
         Map<String, StoredObject> byNode =
                 pods.stream()
                         .collect(
@@ -55,42 +46,33 @@ final class DaemonSetController implements SimulatedController {
                         daemonSet.key().name()
                                 + "-"
                                 + ControllerWrites.nameSuffix(
-                                        daemonSet.content().uid() + node + now);
-                ObjectNode pod = ControllerWrites.podFromTemplate(daemonSet, name, now);
+                                        daemonSet.content().uid() + node + pass.now());
+                ObjectNode pod = ControllerWrites.podFromTemplate(daemonSet, name, pass.now());
                 pod.withObject("/spec").put("nodeName", node);
-                pod.withObject("/metadata").withObject("/labels").put(HASH_LABEL, hash);
-                result.write(ControllerWrites.create(ResourceType.PODS, pod));
+                pod.withObject("/metadata/labels").put(HASH_LABEL, hash);
+                pass.create(ResourceType.PODS, pod);
             }
         }
         boolean allReady = pods.stream().allMatch(PodFields::isReadyAndActive);
-        pods.stream()
-                .filter(pod -> !nodes.contains(PodFields.nodeName(pod)))
-                .forEach(pod -> result.write(ControllerWrites.delete(pod, now)));
+        pods.stream().filter(pod -> !nodes.contains(PodFields.nodeName(pod))).forEach(pass::delete);
         List<StoredObject> updated =
                 pods.stream()
                         .filter(pod -> hash.equals(pod.content().labels().get(HASH_LABEL)))
                         .toList();
         if (allReady) {
-            pods.stream()
-                    .filter(pod -> !updated.contains(pod))
-                    .findFirst()
-                    .ifPresent(pod -> result.write(ControllerWrites.delete(pod, now)));
+            pods.stream().filter(pod -> !updated.contains(pod)).findFirst().ifPresent(pass::delete);
         }
         int ready = (int) pods.stream().filter(PodFields::isReadyAndActive).count();
-        result.write(
-                ControllerWrites.update(
-                        daemonSet,
-                        root ->
-                                root.withObject("/status")
-                                        .put(
-                                                "observedGeneration",
-                                                WorkloadCounts.generation(daemonSet))
-                                        .put("desiredNumberScheduled", nodes.size())
-                                        .put("currentNumberScheduled", pods.size())
-                                        .put("updatedNumberScheduled", updated.size())
-                                        .put("numberReady", ready)
-                                        .put("numberAvailable", ready)
-                                        .put("numberUnavailable", Math.max(0, nodes.size() - ready))
-                                        .put("numberMisscheduled", 0)));
+        pass.updateStatus(
+                daemonSet,
+                status ->
+                        status.put("observedGeneration", WorkloadCounts.generation(daemonSet))
+                                .put("desiredNumberScheduled", nodes.size())
+                                .put("currentNumberScheduled", pods.size())
+                                .put("updatedNumberScheduled", updated.size())
+                                .put("numberReady", ready)
+                                .put("numberAvailable", ready)
+                                .put("numberUnavailable", Math.max(0, nodes.size() - ready))
+                                .put("numberMisscheduled", 0));
     }
 }

@@ -7,7 +7,6 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,25 +24,15 @@ final class DeploymentController implements SimulatedController {
     private static final int DEFAULT_HISTORY_LIMIT = 10;
 
     @Override
-    public ControllerResult reconcileAll(ControllerSnapshot snapshot, Instant now) {
-        var result = new ControllerResult.Builder();
-        for (StoredObject deployment : snapshot.list(ResourceType.DEPLOYMENTS)) {
-            if (!ControllerWrites.isTerminating(deployment)) {
-                reconcile(
-                        deployment,
-                        snapshot.controlledBy(deployment, ResourceType.REPLICA_SETS),
-                        now,
-                        result);
-            }
+    public void reconcileAll(ControllerPass pass) {
+        for (StoredObject deployment : pass.live(ResourceType.DEPLOYMENTS)) {
+            reconcile(deployment, pass);
         }
-        return result.build();
     }
 
-    private static void reconcile(
-            StoredObject deployment,
-            List<StoredObject> replicaSets,
-            Instant now,
-            ControllerResult.Builder result) {
+    private static void reconcile(StoredObject deployment, ControllerPass pass) {
+        List<StoredObject> replicaSets =
+                pass.snapshot().controlledBy(deployment, ResourceType.REPLICA_SETS);
         String hash = PodTemplateHash.of(deployment.content());
         List<StoredObject> old =
                 replicaSets.stream()
@@ -59,14 +48,15 @@ final class DeploymentController implements SimulatedController {
                     usesRecreateStrategy(deployment) && totalReplicas(old) > 0
                             ? 0
                             : initialReplicas(deployment, old);
-            result.write(createReplicaSet(deployment, hash, initialSize, replicaSets, now));
+            createReplicaSet(deployment, hash, initialSize, replicaSets, pass);
         } else if (newest.isPresent()) {
             RolloutSizes rollout = RolloutSizes.of(deployment, newest.get(), old);
-            result.write(scale(newest.get(), rollout.newest()));
-            rollout.old().forEach((replicaSet, size) -> result.write(scale(replicaSet, size)));
+            scale(newest.get(), rollout.newest()).ifPresent(pass::write);
+            rollout.old()
+                    .forEach((replicaSet, size) -> scale(replicaSet, size).ifPresent(pass::write));
         }
-        pruneHistory(deployment, old, result);
-        result.write(updateStatus(deployment, newest, replicaSets, now));
+        pruneHistory(deployment, old, pass);
+        updateStatus(deployment, newest, replicaSets, pass);
     }
 
     private static int initialReplicas(StoredObject deployment, List<StoredObject> old) {
@@ -74,19 +64,19 @@ final class DeploymentController implements SimulatedController {
         return Math.clamp(desired + maxSurge(deployment) - (long) totalReplicas(old), 0, desired);
     }
 
-    private static Write createReplicaSet(
+    private static void createReplicaSet(
             StoredObject deployment,
             String hash,
             int size,
             List<StoredObject> replicaSets,
-            Instant now) {
+            ControllerPass pass) {
         ObjectNode replicaSet =
                 ControllerWrites.newObject(
                         "apps/v1",
                         "ReplicaSet",
                         deployment.key().namespace(),
                         deployment.key().name() + "-" + hash,
-                        now);
+                        pass.now());
         ControllerWrites.setController(replicaSet, deployment);
         JsonNode template = deployment.content().at("spec", "template");
         ObjectNode metadata = replicaSet.withObject("/metadata");
@@ -96,13 +86,10 @@ final class DeploymentController implements SimulatedController {
                 .put(REVISION_ANNOTATION, Integer.toString(maxRevision(replicaSets) + 1));
         ObjectNode spec = replicaSet.putObject("spec").put("replicas", size);
         spec.set("selector", deployment.content().at("spec", "selector").deepCopy());
-        spec.withObject("/selector").withObject("/matchLabels").put(HASH_LABEL, hash);
+        spec.withObject("/selector/matchLabels").put(HASH_LABEL, hash);
         spec.set("template", template.deepCopy());
-        spec.withObject("/template")
-                .withObject("/metadata")
-                .withObject("/labels")
-                .put(HASH_LABEL, hash);
-        return ControllerWrites.create(ResourceType.REPLICA_SETS, replicaSet);
+        spec.withObject("/template/metadata/labels").put(HASH_LABEL, hash);
+        pass.create(ResourceType.REPLICA_SETS, replicaSet);
     }
 
     private static Optional<Write> scale(StoredObject replicaSet, int size) {
@@ -112,7 +99,7 @@ final class DeploymentController implements SimulatedController {
 
     /** Deletes the oldest empty ReplicaSets beyond {@code revisionHistoryLimit}. */
     private static void pruneHistory(
-            StoredObject deployment, List<StoredObject> old, ControllerResult.Builder result) {
+            StoredObject deployment, List<StoredObject> old, ControllerPass pass) {
         int limit =
                 deployment
                         .content()
@@ -128,42 +115,31 @@ final class DeploymentController implements SimulatedController {
         idle.stream()
                 .limit(Math.max(0, idle.size() - limit))
                 .forEach(replicaSet ->
-                        result.write(Write.delete(replicaSet.key(), replicaSet.revision())));
+                        pass.write(Write.delete(replicaSet.key(), replicaSet.revision())));
     }
 
-    private static Optional<Write> updateStatus(
+    private static void updateStatus(
             StoredObject deployment,
             Optional<StoredObject> newest,
             List<StoredObject> replicaSets,
-            Instant now) {
+            ControllerPass pass) {
         int desired = WorkloadCounts.desiredReplicas(deployment);
-        int ready =
-                replicaSets.stream()
-                        .mapToInt(replicaSet ->
-                                WorkloadCounts.statusCount(replicaSet, "readyReplicas"))
-                        .sum();
-        int replicas =
-                replicaSets.stream()
-                        .mapToInt(replicaSet -> WorkloadCounts.statusCount(replicaSet, "replicas"))
-                        .sum();
+        int ready = sum(replicaSets, "readyReplicas");
+        int replicas = sum(replicaSets, "replicas");
         int updated =
                 newest.map(replicaSet -> WorkloadCounts.statusCount(replicaSet, "replicas"))
                         .orElse(0);
+        Optional<String> revision =
+                newest.map(found ->
+                        found.content().text("metadata", "annotations", REVISION_ANNOTATION));
         boolean available = ready >= desired - maxUnavailable(deployment);
         boolean complete = updated == desired && replicas == desired && ready == desired;
-        return ControllerWrites.update(
+        pass.update(
                 deployment,
                 root -> {
-                    newest.ifPresent(replicaSet ->
+                    revision.ifPresent(number ->
                             root.withObject("/metadata/annotations")
-                                    .put(
-                                            REVISION_ANNOTATION,
-                                            replicaSet
-                                                    .content()
-                                                    .text(
-                                                            "metadata",
-                                                            "annotations",
-                                                            REVISION_ANNOTATION)));
+                                    .put(REVISION_ANNOTATION, number));
                     ObjectNode status = root.withObject("/status");
                     status.put("observedGeneration", WorkloadCounts.generation(deployment))
                             .put("replicas", replicas)
@@ -177,15 +153,21 @@ final class DeploymentController implements SimulatedController {
                             available,
                             available ? "MinimumReplicasAvailable" : "MinimumReplicasUnavailable",
                             ready + " of " + desired + " replicas are available.",
-                            now);
+                            pass.now());
                     PodFields.setCondition(
                             status,
                             "Progressing",
                             true,
                             complete ? "NewReplicaSetAvailable" : "ReplicaSetUpdated",
                             updated + " of " + desired + " replicas have the newest template.",
-                            now);
+                            pass.now());
                 });
+    }
+
+    private static int sum(List<StoredObject> replicaSets, String statusField) {
+        return replicaSets.stream()
+                .mapToInt(replicaSet -> WorkloadCounts.statusCount(replicaSet, statusField))
+                .sum();
     }
 
     private static boolean usesRecreateStrategy(StoredObject deployment) {

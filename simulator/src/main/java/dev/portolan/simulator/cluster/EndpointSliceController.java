@@ -3,19 +3,18 @@ package dev.portolan.simulator.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Lists;
 
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.resource.Write;
 
-import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The simulated EndpointSlice controller. For each Service with a selector, publishes the matching
@@ -30,97 +29,67 @@ final class EndpointSliceController implements SimulatedController {
     private static final int MAX_ENDPOINTS_PER_SLICE = 100;
 
     @Override
-    public ControllerResult reconcileAll(ControllerSnapshot snapshot, Instant now) {
-        var result = new ControllerResult.Builder();
-        Map<String, String> zoneByNode = new HashMap<>();
-        snapshot.list(ResourceType.NODES)
-                .forEach(node ->
-                        zoneByNode.put(
-                                node.key().name(),
-                                node.content().labels().getOrDefault(ZONE_LABEL, "")));
-        for (StoredObject service : snapshot.list(ResourceType.SERVICES)) {
-            if (!ControllerWrites.isTerminating(service)
-                    && !service.content().at("spec", "selector").isEmpty()) {
-                reconcile(service, snapshot, zoneByNode, now, result);
+    public void reconcileAll(ControllerPass pass) {
+
+        for (StoredObject service : pass.live(ResourceType.SERVICES)) {
+            if (!service.content().at("spec", "selector").isEmpty()) {
+                reconcile(service, pass);
             }
         }
-        return result.build();
     }
 
-    private static void reconcile(
-            StoredObject service,
-            ControllerSnapshot snapshot,
-            Map<String, String> zoneByNode,
-            Instant now,
-            ControllerResult.Builder result) {
+    private static void reconcile(StoredObject service, ControllerPass pass) {
         Namespace namespace = service.key().namespace();
         Map<String, String> selector = service.content().textMap("spec", "selector");
         List<StoredObject> pods =
-                snapshot.listInNamespace(ResourceType.PODS, namespace).stream()
+                pass.snapshot().listInNamespace(ResourceType.PODS, namespace).stream()
                         .filter(pod ->
                                 pod.content().labels().entrySet().containsAll(selector.entrySet()))
                         .filter(pod ->
                                 !PodFields.podIp(pod).isEmpty() && !PodFields.isTerminal(pod))
                         .toList();
-        int sliceCount =
-                Math.max(1, (pods.size() + MAX_ENDPOINTS_PER_SLICE - 1) / MAX_ENDPOINTS_PER_SLICE);
-        for (int i = 0; i < sliceCount; i++) {
-            List<StoredObject> slicePods =
-                    pods.subList(
-                            i * MAX_ENDPOINTS_PER_SLICE,
-                            Math.min(pods.size(), (i + 1) * MAX_ENDPOINTS_PER_SLICE));
+        List<List<StoredObject>> slices =
+                pods.isEmpty() ? List.of(pods) : Lists.partition(pods, MAX_ENDPOINTS_PER_SLICE);
+        for (int i = 0; i < slices.size(); i++) {
+            List<StoredObject> slicePods = slices.get(i);
             String name =
                     service.key().name()
                             + "-"
                             + ControllerWrites.nameSuffix(service.content().uid() + "/" + i);
             Optional<StoredObject> slice =
-                    snapshot.get(ResourceType.ENDPOINT_SLICES, namespace, name);
+                    pass.snapshot().get(ResourceType.ENDPOINT_SLICES, namespace, name);
             if (slice.isPresent()) {
-                result.write(
-                        ControllerWrites.update(
-                                slice.get(), root -> fill(root, service, slicePods, zoneByNode)));
+                pass.update(slice.get(), root -> fill(root, service, slicePods, pass.snapshot()));
             } else {
-                result.write(create(service, name, slicePods, zoneByNode, now));
+                ObjectNode draft =
+                        ControllerWrites.newObject(
+                                "discovery.k8s.io/v1",
+                                "EndpointSlice",
+                                namespace,
+                                name,
+                                pass.now());
+                ControllerWrites.setController(draft, service);
+                fill(draft.put("addressType", "IPv4"), service, slicePods, pass.snapshot());
+                pass.create(ResourceType.ENDPOINT_SLICES, draft);
             }
         }
-        snapshot.controlledBy(service, ResourceType.ENDPOINT_SLICES).stream()
+        pass.snapshot().controlledBy(service, ResourceType.ENDPOINT_SLICES).stream()
                 .filter(slice ->
                         slice.content()
                                 .labels()
                                 .getOrDefault(MANAGED_BY_LABEL, "")
                                 .equals(MANAGED_BY))
-                .skip(sliceCount)
-                .forEach(slice -> result.write(ControllerWrites.delete(slice, now)));
-    }
-
-    private static Write create(
-            StoredObject service,
-            String name,
-            List<StoredObject> pods,
-            Map<String, String> zoneByNode,
-            Instant now) {
-        ObjectNode slice =
-                ControllerWrites.newObject(
-                        "discovery.k8s.io/v1",
-                        "EndpointSlice",
-                        service.key().namespace(),
-                        name,
-                        now);
-        ControllerWrites.setController(slice, service);
-        slice.put("addressType", "IPv4");
-        fill(slice, service, pods, zoneByNode);
-        return ControllerWrites.create(ResourceType.ENDPOINT_SLICES, slice);
+                .skip(slices.size())
+                .forEach(pass::delete);
     }
 
     private static void fill(
             ObjectNode slice,
             StoredObject service,
             List<StoredObject> pods,
-            Map<String, String> zoneByNode) {
+            ControllerSnapshot snapshot) {
         ObjectNode labels = slice.withObject("/metadata").putObject("labels");
-        service.content().labels().entrySet().stream()
-                .sorted(Map.Entry.comparingByKey())
-                .forEach(label -> labels.put(label.getKey(), label.getValue()));
+        new TreeMap<>(service.content().labels()).forEach(labels::put);
         labels.put(SERVICE_LABEL, service.key().name()).put(MANAGED_BY_LABEL, MANAGED_BY);
         if (service.content().text("spec", "clusterIP").equals("None")) {
             labels.put("service.kubernetes.io/headless", "");
@@ -128,7 +97,7 @@ final class EndpointSliceController implements SimulatedController {
         boolean publishNotReady =
                 service.content().at("spec", "publishNotReadyAddresses").asBoolean();
         ArrayNode endpoints = slice.putArray("endpoints");
-        pods.forEach(pod -> endpoints.add(endpoint(service, pod, zoneByNode, publishNotReady)));
+        pods.forEach(pod -> endpoints.add(endpoint(service, pod, snapshot, publishNotReady)));
         ArrayNode ports = slice.putArray("ports");
         service.content()
                 .items("spec", "ports")
@@ -138,7 +107,7 @@ final class EndpointSliceController implements SimulatedController {
     private static ObjectNode endpoint(
             StoredObject service,
             StoredObject pod,
-            Map<String, String> zoneByNode,
+            ControllerSnapshot snapshot,
             boolean publishNotReady) {
         Document content = pod.content();
         boolean serving = PodFields.isReady(pod);
@@ -153,7 +122,10 @@ final class EndpointSliceController implements SimulatedController {
             endpoint.put("hostname", content.text("spec", "hostname"));
         }
         endpoint.put("nodeName", PodFields.nodeName(pod));
-        endpoint.put("zone", zoneByNode.getOrDefault(PodFields.nodeName(pod), ""));
+        Optional<StoredObject> node =
+                snapshot.get(ResourceType.NODES, Namespace.NONE, PodFields.nodeName(pod));
+        endpoint.put(
+                "zone", node.map(found -> found.content().labels().get(ZONE_LABEL)).orElse(""));
         endpoint.putObject("targetRef")
                 .put("kind", "Pod")
                 .put("namespace", pod.key().namespace().name())
@@ -179,11 +151,7 @@ final class EndpointSliceController implements SimulatedController {
                     ports.addObject()
                             .put("name", port.path("name").asText())
                             .put("port", number.get())
-                            .put(
-                                    "protocol",
-                                    port.hasNonNull("protocol")
-                                            ? port.path("protocol").asText()
-                                            : "TCP");
+                            .put("protocol", port.path("protocol").asText("TCP"));
             if (port.hasNonNull("appProtocol")) {
                 resolved.put("appProtocol", port.path("appProtocol").asText());
             }

@@ -6,7 +6,6 @@ import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 
-import java.time.Instant;
 import java.util.List;
 
 /**
@@ -15,25 +14,20 @@ import java.util.List;
  */
 final class JobController implements SimulatedController {
     @Override
-    public ControllerResult reconcileAll(ControllerSnapshot snapshot, Instant now) {
-        var result = new ControllerResult.Builder();
-        for (StoredObject job : snapshot.list(ResourceType.JOBS)) {
-            if (!ControllerWrites.isTerminating(job) && !isFinished(job)) {
-                reconcile(job, snapshot.controlledBy(job, ResourceType.PODS), now, result);
+    public void reconcileAll(ControllerPass pass) {
+        for (StoredObject job : pass.live(ResourceType.JOBS)) {
+            if (!isFinished(job)) {
+                reconcile(job, pass);
             }
         }
-        return result.build();
     }
 
     private static boolean isFinished(StoredObject job) {
         return ObjectFields.conditionStatus(job.content(), "Complete").equals("True");
     }
 
-    private static void reconcile(
-            StoredObject job,
-            List<StoredObject> pods,
-            Instant now,
-            ControllerResult.Builder result) {
+    private static void reconcile(StoredObject job, ControllerPass pass) {
+        List<StoredObject> pods = pass.snapshot().controlledBy(job, ResourceType.PODS);
         int parallelism = job.content().at("spec", "parallelism").asInt(1);
         int completions = job.content().at("spec", "completions").asInt(parallelism);
         boolean suspended = job.content().at("spec", "suspend").asBoolean();
@@ -45,36 +39,31 @@ final class JobController implements SimulatedController {
             String name =
                     job.key().name()
                             + "-"
-                            + ControllerWrites.nameSuffix(job.content().uid() + now + i);
-            ObjectNode pod = ControllerWrites.podFromTemplate(job, name, now);
-            pod.withObject("/metadata")
-                    .withObject("/labels")
+                            + ControllerWrites.nameSuffix(job.content().uid() + pass.now() + i);
+            ObjectNode pod = ControllerWrites.podFromTemplate(job, name, pass.now());
+            pod.withObject("/metadata/labels")
                     .put("batch.kubernetes.io/job-name", job.key().name())
                     .put("job-name", job.key().name());
-            result.write(ControllerWrites.create(ResourceType.PODS, pod));
+            pass.create(ResourceType.PODS, pod);
         }
         active.stream()
                 .limit(Math.max(0, active.size() - Math.max(0, desiredActive)))
-                .forEach(pod -> result.write(ControllerWrites.delete(pod, now)));
+                .forEach(pass::delete);
         boolean complete = succeeded >= completions;
-        result.write(
-                ControllerWrites.update(
-                        job,
-                        root -> {
-                            ObjectNode status = root.withObject("/status");
-                            if (!suspended && !status.has("startTime")) {
-                                status.put("startTime", ControllerWrites.timestamp(now));
-                            }
-                            status.put("active", complete ? 0 : Math.max(0, desiredActive));
-                            status.put(
-                                    "ready",
-                                    (int) active.stream().filter(PodFields::isReady).count());
-                            status.put("succeeded", succeeded);
-                            if (complete) {
-                                status.put("completionTime", ControllerWrites.timestamp(now));
-                                PodFields.setCondition(
-                                        status, "Complete", true, "CompletionsReached", "", now);
-                            }
-                        }));
+        pass.updateStatus(
+                job,
+                status -> {
+                    if (!suspended && !status.has("startTime")) {
+                        status.put("startTime", ControllerWrites.timestamp(pass.now()));
+                    }
+                    status.put("active", complete ? 0 : Math.max(0, desiredActive));
+                    status.put("ready", (int) active.stream().filter(PodFields::isReady).count());
+                    status.put("succeeded", succeeded);
+                    if (complete) {
+                        status.put("completionTime", ControllerWrites.timestamp(pass.now()));
+                        PodFields.setCondition(
+                                status, "Complete", true, "CompletionsReached", "", pass.now());
+                    }
+                });
     }
 }

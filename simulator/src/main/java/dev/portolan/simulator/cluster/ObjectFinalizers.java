@@ -1,6 +1,5 @@
 package dev.portolan.simulator.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -8,7 +7,6 @@ import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 
-import java.util.Iterator;
 import java.util.Optional;
 
 /** Reads and edits {@code metadata.finalizers} for the simulated controllers. */
@@ -40,14 +38,8 @@ final class ObjectFinalizers {
         }
         return ControllerWrites.update(
                 object,
-                root -> {
-                    Iterator<JsonNode> finalizers =
-                            root.withObject("/metadata").withArray("finalizers").iterator();
-                    while (finalizers.hasNext()) {
-                        if (finalizers.next().asText().equals(finalizer)) {
-                            finalizers.remove();
-                        }
-                    }
-                });
+                root ->
+                        root.withArray("/metadata/finalizers")
+                                .removeIf(entry -> entry.asText().equals(finalizer)));
     }
 }

@@ -1,8 +1,7 @@
 package dev.portolan.simulator.cluster;
 
 import java.time.Duration;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Pauses and resumes the threads of a simulated member cluster, like SIGSTOP and SIGCONT. Threads
@@ -13,52 +12,35 @@ public final class PauseLock {
     /** The maximum time that a pause waits for steps in flight. */
     private static final Duration PAUSE_TIMEOUT = Duration.ofSeconds(2);
 
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
-    private boolean running = true; // guarded by lock
-    private int stepsInFlight; // guarded by lock
+    private boolean running = true; // guarded by this
+    private int stepsInFlight; // guarded by this
 
-    public boolean isRunning() {
-        lock.lock();
-        try {
-            return running;
-        } finally {
-            lock.unlock();
-        }
+    public synchronized boolean isRunning() {
+        return running;
     }
 
     /** Blocks while the member is paused. */
-    public void awaitRunning() throws InterruptedException {
-        lock.lockInterruptibly();
-        try {
-            while (!running) {
-                changed.await();
-            }
-        } finally {
-            lock.unlock();
+    public synchronized void awaitRunning() throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        while (!running) {
+            wait();
         }
     }
 
     /** Waits until the member is running, then runs one step. */
     public void runStep(Runnable step) throws InterruptedException {
-        lock.lockInterruptibly();
-        try {
-            while (!running) {
-                changed.await();
-            }
+        synchronized (this) {
+            awaitRunning();
             stepsInFlight++;
-        } finally {
-            lock.unlock();
         }
         try {
             step.run();
         } finally {
-            lock.lock();
-            try {
+            synchronized (this) {
                 stepsInFlight--;
-                changed.signalAll();
-            } finally {
-                lock.unlock();
+                notifyAll();
             }
         }
     }
@@ -68,28 +50,18 @@ public final class PauseLock {
      *
      * @return false if some are still running after the timeout
      */
-    public boolean pause() throws InterruptedException {
-        lock.lockInterruptibly();
-        try {
-            running = false;
-            long remainingNanos = PAUSE_TIMEOUT.toNanos();
-            while (stepsInFlight > 0 && remainingNanos > 0) {
-                remainingNanos = changed.awaitNanos(remainingNanos);
-            }
-            return stepsInFlight == 0;
-        } finally {
-            lock.unlock();
+    public synchronized boolean pause() throws InterruptedException {
+        running = false;
+        long deadlineNanos = System.nanoTime() + PAUSE_TIMEOUT.toNanos();
+        while (stepsInFlight > 0 && deadlineNanos - System.nanoTime() > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, deadlineNanos - System.nanoTime());
         }
+        return stepsInFlight == 0;
     }
 
     /** Unblocks the waiting steps. */
-    public void resume() {
-        lock.lock();
-        try {
-            running = true;
-            changed.signalAll();
-        } finally {
-            lock.unlock();
-        }
+    public synchronized void resume() {
+        running = true;
+        notifyAll();
     }
 }

@@ -7,9 +7,7 @@ import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.resource.Write;
 
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,17 +21,16 @@ import java.util.TreeMap;
  */
 final class PodScheduler implements SimulatedController {
     @Override
-    public ControllerResult reconcileAll(ControllerSnapshot snapshot, Instant now) {
-        var result = new ControllerResult.Builder();
-        List<StoredObject> pods = snapshot.list(ResourceType.PODS);
+    public void reconcileAll(ControllerPass pass) {
+        List<StoredObject> pods = pass.snapshot().list(ResourceType.PODS);
         List<StoredObject> pending =
                 pods.stream()
                         .filter(pod -> PodFields.nodeName(pod).isEmpty() && PodFields.isActive(pod))
                         .toList();
         if (pending.isEmpty()) {
-            return result.build();
+            return;
         }
-        Map<String, NodeInfo> nodeInfos = nodeInfos(snapshot.list(ResourceType.NODES), pods);
+        Map<String, NodeInfo> nodeInfos = nodeInfos(pass.snapshot().list(ResourceType.NODES), pods);
         for (StoredObject pod : pending) {
             ResourceVector request = PodFields.requests(pod.content());
             Optional<NodeInfo> best =
@@ -43,31 +40,30 @@ final class PodScheduler implements SimulatedController {
                                     Comparator.comparingDouble(
                                             nodeInfo -> nodeInfo.freeCpuFraction(request)));
             if (best.isPresent()) {
-                result.write(bind(pod, best.get().name(), now));
+                bind(pod, best.get().name(), pass);
                 nodeInfos.computeIfPresent(
                         best.get().name(), (name, nodeInfo) -> nodeInfo.minus(request));
             } else {
-                result.write(markUnschedulable(pod, nodeInfos, request, now));
+                markUnschedulable(pod, nodeInfos, request, pass);
             }
         }
-        return result.build();
     }
 
-    private static Optional<Write> bind(StoredObject pod, String node, Instant now) {
-        return ControllerWrites.update(
+    private static void bind(StoredObject pod, String node, ControllerPass pass) {
+        pass.update(
                 pod,
                 root -> {
                     root.withObject("/spec").put("nodeName", node);
                     PodFields.setCondition(
-                            root.withObject("/status"), "PodScheduled", true, "", "", now);
+                            root.withObject("/status"), "PodScheduled", true, "", "", pass.now());
                 });
     }
 
-    private static Optional<Write> markUnschedulable(
+    private static void markUnschedulable(
             StoredObject pod,
             Map<String, NodeInfo> nodeInfos,
             ResourceVector request,
-            Instant now) {
+            ControllerPass pass) {
         Map<String, Integer> reasonCounts = new TreeMap<>();
         nodeInfos
                 .values()
@@ -76,16 +72,16 @@ final class PodScheduler implements SimulatedController {
         var message = new StringBuilder("0/" + nodeInfos.size() + " nodes are available");
         reasonCounts.forEach(
                 (reason, count) -> message.append(", ").append(count).append(' ').append(reason));
-        return ControllerWrites.update(
+        pass.updateStatus(
                 pod,
-                root ->
+                status ->
                         PodFields.setCondition(
-                                root.withObject("/status").put("phase", "Pending"),
+                                status.put("phase", "Pending"),
                                 "PodScheduled",
                                 false,
                                 "Unschedulable",
                                 message.toString().replaceFirst(", ", ": ") + ".",
-                                now));
+                                pass.now()));
     }
 
     private static Map<String, NodeInfo> nodeInfos(

@@ -3,7 +3,6 @@ package dev.portolan.simulator.cluster;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 
@@ -17,53 +16,38 @@ final class ReplicaSetController implements SimulatedController {
                     .thenComparing(pod -> pod.created(), Comparator.reverseOrder());
 
     @Override
-    public ControllerResult reconcileAll(ControllerSnapshot snapshot, Instant now) {
-        var result = new ControllerResult.Builder();
-        for (StoredObject replicaSet : snapshot.list(ResourceType.REPLICA_SETS)) {
-            if (!ControllerWrites.isTerminating(replicaSet)) {
-                reconcile(
-                        replicaSet,
-                        snapshot.controlledBy(replicaSet, ResourceType.PODS),
-                        now,
-                        result);
-            }
+    public void reconcileAll(ControllerPass pass) {
+        for (StoredObject replicaSet : pass.live(ResourceType.REPLICA_SETS)) {
+            reconcile(replicaSet, pass);
         }
-        return result.build();
     }
 
-    private static void reconcile(
-            StoredObject replicaSet,
-            List<StoredObject> owned,
-            Instant now,
-            ControllerResult.Builder result) {
+    private static void reconcile(StoredObject replicaSet, ControllerPass pass) {
+        List<StoredObject> owned = pass.snapshot().controlledBy(replicaSet, ResourceType.PODS);
         List<StoredObject> pods = owned.stream().filter(PodFields::isActive).toList();
         int desired = WorkloadCounts.desiredReplicas(replicaSet);
         for (int i = pods.size(); i < desired; i++) {
             String name =
                     replicaSet.key().name()
                             + "-"
-                            + ControllerWrites.nameSuffix(replicaSet.content().uid() + now + i);
-            result.write(
-                    ControllerWrites.create(
-                            ResourceType.PODS,
-                            ControllerWrites.podFromTemplate(replicaSet, name, now)));
+                            + ControllerWrites.nameSuffix(
+                                    replicaSet.content().uid() + pass.now() + i);
+            pass.create(
+                    ResourceType.PODS,
+                    ControllerWrites.podFromTemplate(replicaSet, name, pass.now()));
         }
         pods.stream()
                 .sorted(SCALE_DOWN_ORDER)
                 .limit(Math.max(0, pods.size() - desired))
-                .forEach(pod -> result.write(ControllerWrites.delete(pod, now)));
+                .forEach(pass::delete);
         int ready = (int) pods.stream().filter(PodFields::isReady).count();
-        result.write(
-                ControllerWrites.update(
-                        replicaSet,
-                        root ->
-                                root.withObject("/status")
-                                        .put("replicas", pods.size())
-                                        .put("fullyLabeledReplicas", pods.size())
-                                        .put("readyReplicas", ready)
-                                        .put("availableReplicas", ready)
-                                        .put(
-                                                "observedGeneration",
-                                                WorkloadCounts.generation(replicaSet))));
+        pass.updateStatus(
+                replicaSet,
+                status ->
+                        status.put("replicas", pods.size())
+                                .put("fullyLabeledReplicas", pods.size())
+                                .put("readyReplicas", ready)
+                                .put("availableReplicas", ready)
+                                .put("observedGeneration", WorkloadCounts.generation(replicaSet)));
     }
 }

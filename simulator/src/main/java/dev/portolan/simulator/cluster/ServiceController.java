@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 
-import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -35,28 +34,25 @@ final class ServiceController implements SimulatedController {
     }
 
     @Override
-    public ControllerResult reconcileAll(ControllerSnapshot snapshot, Instant now) {
-        var result = new ControllerResult.Builder();
-        List<StoredObject> services = snapshot.list(ResourceType.SERVICES);
+    public void reconcileAll(ControllerPass pass) {
+        List<StoredObject> services = pass.snapshot().list(ResourceType.SERVICES);
         Allocations allocations = Allocations.of(services);
         for (StoredObject service : services) {
             String type = service.content().text("spec", "type");
             if (ControllerWrites.isTerminating(service) || type.equals("ExternalName")) {
                 continue;
             }
-            result.write(
-                    ControllerWrites.update(
-                            service,
-                            root -> {
-                                ObjectNode spec = root.withObject("/spec");
-                                assignClusterIp(service, spec, allocations);
-                                if (type.equals("NodePort") || type.equals("LoadBalancer")) {
-                                    assignNodePorts(service, spec.withArray("ports"), allocations);
-                                }
-                                updateLoadBalancer(type, root.withObject("/status"), allocations);
-                            }));
+            pass.update(
+                    service,
+                    root -> {
+                        ObjectNode spec = root.withObject("/spec");
+                        assignClusterIp(service, spec, allocations);
+                        if (type.equals("NodePort") || type.equals("LoadBalancer")) {
+                            assignNodePorts(service, spec.withArray("ports"), allocations);
+                        }
+                        updateLoadBalancer(type, root.withObject("/status"), allocations);
+                    });
         }
-        return result.build();
     }
 
     private void assignClusterIp(StoredObject service, ObjectNode spec, Allocations allocations) {

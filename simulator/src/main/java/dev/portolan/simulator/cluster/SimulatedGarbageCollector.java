@@ -12,7 +12,6 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 
 import java.time.Instant;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -20,15 +19,14 @@ import java.util.function.Predicate;
 final class SimulatedGarbageCollector implements SimulatedController {
 
     @Override
-    public ControllerResult reconcileAll(ControllerSnapshot snapshot, Instant now) {
-        var result = new ControllerResult.Builder();
-        var graph = new SnapshotGraph(snapshot, snapshot.byUid());
-        for (ResourceType type : snapshot.types()) {
-            for (StoredObject object : snapshot.list(type)) {
-                result.write(writeOf(object, GarbageRules.decide(object, graph), now));
+    public void reconcileAll(ControllerPass pass) {
+        var graph = new SnapshotGraph(pass.snapshot());
+        for (ResourceType type : pass.snapshot().types()) {
+            for (StoredObject object : pass.snapshot().list(type)) {
+                writeOf(object, GarbageRules.decide(object, graph), pass.now())
+                        .ifPresent(pass::write);
             }
         }
-        return result.build();
     }
 
     private static Optional<Write> writeOf(StoredObject object, GarbageAction action, Instant now) {
@@ -55,11 +53,10 @@ final class SimulatedGarbageCollector implements SimulatedController {
         };
     }
 
-    private record SnapshotGraph(ControllerSnapshot snapshot, Map<String, StoredObject> byUid)
-            implements OwnerGraph {
+    private record SnapshotGraph(ControllerSnapshot snapshot) implements OwnerGraph {
         @Override
         public OwnerState stateOf(StoredObject dependent, OwnerReference reference) {
-            StoredObject owner = byUid.get(reference.uid());
+            StoredObject owner = snapshot.byUid().get(reference.uid());
             return owner == null ? OwnerState.ABSENT : OwnerState.of(owner.content());
         }
 

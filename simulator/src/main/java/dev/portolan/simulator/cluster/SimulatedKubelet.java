@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
@@ -49,12 +48,11 @@ final class SimulatedKubelet implements SimulatedController {
     }
 
     @Override
-    public ControllerResult reconcileAll(ControllerSnapshot snapshot, Instant now) {
-        var result = new ControllerResult.Builder();
+    public void reconcileAll(ControllerPass pass) {
         Map<String, StoredObject> nodes =
-                snapshot.list(ResourceType.NODES).stream()
+                pass.snapshot().list(ResourceType.NODES).stream()
                         .collect(Collectors.toMap(node -> node.key().name(), Function.identity()));
-        List<StoredObject> pods = snapshot.list(ResourceType.PODS);
+        List<StoredObject> pods = pass.snapshot().list(ResourceType.PODS);
         Set<String> usedIps =
                 pods.stream()
                         .filter(pod -> !PodFields.isTerminal(pod))
@@ -63,77 +61,68 @@ final class SimulatedKubelet implements SimulatedController {
         for (StoredObject pod : pods) {
             StoredObject node = nodes.get(PodFields.nodeName(pod));
             if (ControllerWrites.isTerminating(pod)) {
-                stop(pod, now, result);
+                stop(pod, pass);
             } else if (PodFields.isRunning(pod)) {
-                completeIfDue(pod, now, result);
+                completeIfDue(pod, pass);
             } else if (node != null && !PodFields.isTerminal(pod)) {
-                start(pod, node, snapshot, usedIps, now, result);
+                start(pod, node, usedIps, pass);
             }
         }
-        return result.build();
     }
 
-    /** Returns the writes that restart every running pod after a power loss. */
-    static List<Write> afterPowerLoss(ControllerSnapshot snapshot, Instant now) {
-        return snapshot.list(ResourceType.PODS).stream()
-                .filter(PodFields::isRunning)
-                .flatMap(pod ->
-                        ControllerWrites.update(
-                                pod,
-                                root -> {
-                                    ObjectNode status = root.withObject("/status");
-                                    status.put("phase", "Pending");
-                                    status.remove("startTime");
-                                    setReady(status, false, "ContainersNotReady", now);
-                                    status.withArray("containerStatuses")
-                                            .forEach(SimulatedKubelet::countRestart);
-                                })
-                                .stream())
-                .toList();
+    /** Requests the writes that restart every running pod after a power loss. */
+    static void afterPowerLoss(ControllerPass pass) {
+        for (StoredObject pod : pass.snapshot().list(ResourceType.PODS)) {
+            if (PodFields.isRunning(pod)) {
+                pass.updateStatus(
+                        pod,
+                        status -> {
+                            status.put("phase", "Pending").remove("startTime");
+                            setReady(status, false, "ContainersNotReady", pass.now());
+                            status.withArray("containerStatuses")
+                                    .forEach(SimulatedKubelet::countRestart);
+                        });
+            }
+        }
     }
 
-    private void stop(StoredObject pod, Instant now, ControllerResult.Builder result) {
+    private void stop(StoredObject pod, ControllerPass pass) {
         Instant due =
                 Instant.parse(pod.content().text("metadata", "deletionTimestamp"))
                         .plus(timings.stopDelay());
-        boolean stopped = !PodFields.isRunning(pod) || !now.isBefore(due);
+        boolean stopped = !PodFields.isRunning(pod) || !pass.now().isBefore(due);
         if (!stopped) {
-            result.requeueAt(due);
+            pass.requeueAt(due);
         } else if (pod.content().items("metadata", "finalizers").isEmpty()) {
-            result.write(Write.delete(pod.key(), pod.revision()));
+            pass.write(Write.delete(pod.key(), pod.revision()));
         }
     }
 
     private void start(
-            StoredObject pod,
-            StoredObject node,
-            ControllerSnapshot snapshot,
-            Set<String> usedIps,
-            Instant now,
-            ControllerResult.Builder result) {
+            StoredObject pod, StoredObject node, Set<String> usedIps, ControllerPass pass) {
         Optional<Instant> started = PodFields.startedAt(pod);
         if (started.isEmpty()) {
-            result.write(ControllerWrites.update(pod, root -> markCreating(root, pod, node, now)));
+            pass.update(pod, root -> markCreating(root, pod, node, pass.now()));
             return;
         }
-        if (!claimsAreBound(pod, snapshot)) {
+        if (!claimsAreBound(pod, pass.snapshot())) {
             return;
         }
         Instant due =
                 started.get()
                         .plus(annotatedDuration(pod, START_DELAY_ANNOTATION, timings.startDelay()));
-        if (now.isBefore(due)) {
-            result.requeueAt(due);
+        if (pass.now().isBefore(due)) {
+            pass.requeueAt(due);
             return;
         }
         if (pod.content().items("spec", "containers").stream()
                 .anyMatch(SimulatedKubelet::lacksImage)) {
-            result.write(ControllerWrites.update(pod, SimulatedKubelet::markPullFailed));
+            pass.update(pod, SimulatedKubelet::markPullFailed);
             return;
         }
         String address = allocatePodIp(pod, node, usedIps);
         usedIps.add(address);
-        result.write(ControllerWrites.update(pod, root -> markRunning(root, pod, address, now)));
+        pass.update(pod, root -> markRunning(root, pod, address, pass.now()));
     }
 
     private static boolean claimsAreBound(StoredObject pod, ControllerSnapshot snapshot) {
@@ -146,20 +135,20 @@ final class SimulatedKubelet implements SimulatedController {
                                 .equals("Bound"));
     }
 
-    private void completeIfDue(StoredObject pod, Instant now, ControllerResult.Builder result) {
+    private void completeIfDue(StoredObject pod, ControllerPass pass) {
         String restartPolicy = pod.content().text("spec", "restartPolicy");
         if (restartPolicy.isEmpty() || restartPolicy.equals("Always")) {
             return;
         }
         Instant due =
                 PodFields.startedAt(pod)
-                        .orElse(now)
+                        .orElse(pass.now())
                         .plus(annotatedDuration(pod, START_DELAY_ANNOTATION, timings.startDelay()))
                         .plus(annotatedDuration(pod, RUN_TIME_ANNOTATION, timings.runTime()));
-        if (now.isBefore(due)) {
-            result.requeueAt(due);
+        if (pass.now().isBefore(due)) {
+            pass.requeueAt(due);
         } else {
-            result.write(ControllerWrites.update(pod, root -> markSucceeded(root, now)));
+            pass.update(pod, root -> markSucceeded(root, pass.now()));
         }
     }
 
@@ -174,12 +163,17 @@ final class SimulatedKubelet implements SimulatedController {
         setReady(status, false, "ContainersNotReady", now);
         Map<String, Integer> restarts = restartCounts(pod);
         ArrayNode containers = status.putArray("containerStatuses");
-        for (ObjectNode container : containerStatuses(pod)) {
-            containers.add(container);
-            container
+        for (JsonNode container : pod.content().items("spec", "containers")) {
+            String name = container.path("name").asText();
+            String image = container.path("image").asText();
+            containers
+                    .addObject()
+                    .put("name", name)
+                    .put("image", image)
+                    .put("imageID", "simulated://" + image)
                     .put("ready", false)
                     .put("started", false)
-                    .put("restartCount", restarts.getOrDefault(container.path("name").asText(), 0))
+                    .put("restartCount", restarts.getOrDefault(name, 0))
                     .putObject("state")
                     .putObject("waiting")
                     .put("reason", "ContainerCreating");
@@ -237,18 +231,6 @@ final class SimulatedKubelet implements SimulatedController {
         for (String type : new String[] {"ContainersReady", "Ready"}) {
             PodFields.setCondition(status, type, ready, ready ? "" : reason, "", now);
         }
-    }
-
-    private static List<ObjectNode> containerStatuses(StoredObject pod) {
-        return pod.content().items("spec", "containers").stream()
-                .map(container -> {
-                    ObjectNode status = Json.mapper().createObjectNode();
-                    String image = container.path("image").asText();
-                    return status.put("name", container.path("name").asText())
-                            .put("image", image)
-                            .put("imageID", "simulated://" + image);
-                })
-                .toList();
     }
 
     private static Map<String, Integer> restartCounts(StoredObject pod) {

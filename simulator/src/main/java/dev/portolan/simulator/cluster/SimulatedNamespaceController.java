@@ -5,7 +5,6 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 
-import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -16,58 +15,45 @@ import java.util.stream.Collectors;
  */
 final class SimulatedNamespaceController implements SimulatedController {
     @Override
-    public ControllerResult reconcileAll(ControllerSnapshot snapshot, Instant now) {
-        var result = new ControllerResult.Builder();
-        for (StoredObject namespace : snapshot.list(ResourceType.NAMESPACES)) {
+    public void reconcileAll(ControllerPass pass) {
+        for (StoredObject namespace : pass.snapshot().list(ResourceType.NAMESPACES)) {
             if (ControllerWrites.isTerminating(namespace)) {
-                terminate(namespace, snapshot, now, result);
+                terminate(namespace, pass);
             } else {
-                result.write(
-                        ControllerWrites.update(
-                                namespace,
-                                root -> root.withObject("/status").put("phase", "Active")));
+                pass.updateStatus(namespace, status -> status.put("phase", "Active"));
             }
         }
-        deleteOrphanedObjects(snapshot, now, result);
-        return result.build();
+        deleteOrphanedObjects(pass);
     }
 
     /**
      * Deletes objects whose namespace is gone, such as those that a controller created during its
      * deletion.
      */
-    private static void deleteOrphanedObjects(
-            ControllerSnapshot snapshot, Instant now, ControllerResult.Builder result) {
+    private static void deleteOrphanedObjects(ControllerPass pass) {
         Set<String> names =
-                snapshot.list(ResourceType.NAMESPACES).stream()
+                pass.snapshot().list(ResourceType.NAMESPACES).stream()
                         .map(namespace -> namespace.key().name())
                         .collect(Collectors.toSet());
-        snapshot.types().stream()
-                .flatMap(type -> snapshot.list(type).stream())
+        pass.snapshot().types().stream()
+                .flatMap(type -> pass.snapshot().list(type).stream())
                 .filter(object -> !object.key().namespace().isNone())
                 .filter(object -> !names.contains(object.key().namespace().name()))
-                .forEach(orphan -> result.write(ControllerWrites.delete(orphan, now)));
+                .forEach(pass::delete);
     }
 
-    private static void terminate(
-            StoredObject namespace,
-            ControllerSnapshot snapshot,
-            Instant now,
-            ControllerResult.Builder result) {
+    private static void terminate(StoredObject namespace, ControllerPass pass) {
         Namespace name = new Namespace(namespace.key().name());
         List<StoredObject> content =
-                snapshot.types().stream()
-                        .flatMap(type -> snapshot.listInNamespace(type, name).stream())
+                pass.snapshot().types().stream()
+                        .flatMap(type -> pass.snapshot().listInNamespace(type, name).stream())
                         .toList();
-        content.forEach(object -> result.write(ControllerWrites.delete(object, now)));
+        content.forEach(pass::delete);
         boolean hasFinalizers = !namespace.content().items("metadata", "finalizers").isEmpty();
         if (content.isEmpty() && !hasFinalizers) {
-            result.write(Write.delete(namespace.key(), namespace.revision()));
+            pass.write(Write.delete(namespace.key(), namespace.revision()));
         } else {
-            result.write(
-                    ControllerWrites.update(
-                            namespace,
-                            root -> root.withObject("/status").put("phase", "Terminating")));
+            pass.updateStatus(namespace, status -> status.put("phase", "Terminating"));
         }
     }
 }

@@ -7,13 +7,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.resource.Write;
 
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -25,39 +23,31 @@ final class StatefulSetController implements SimulatedController {
     private static final String HASH_LABEL = "controller-revision-hash";
 
     @Override
-    public ControllerResult reconcileAll(ControllerSnapshot snapshot, Instant now) {
-        var result = new ControllerResult.Builder();
-        for (StoredObject statefulSet : snapshot.list(ResourceType.STATEFUL_SETS)) {
-            if (!ControllerWrites.isTerminating(statefulSet)) {
-                TreeMap<Integer, StoredObject> pods = new TreeMap<>();
-                for (StoredObject pod : snapshot.controlledBy(statefulSet, ResourceType.PODS)) {
-                    pods.put(ordinal(pod), pod);
-                }
-                reconcile(statefulSet, pods, snapshot, now, result);
-                result.write(updateStatus(statefulSet, pods));
+    public void reconcileAll(ControllerPass pass) {
+        for (StoredObject statefulSet : pass.live(ResourceType.STATEFUL_SETS)) {
+            TreeMap<Integer, StoredObject> pods = new TreeMap<>();
+            for (StoredObject pod : pass.snapshot().controlledBy(statefulSet, ResourceType.PODS)) {
+                pods.put(ordinal(pod), pod);
             }
+            reconcile(statefulSet, pods, pass);
+            updateStatus(statefulSet, pods, pass);
         }
-        return result.build();
     }
 
     private static void reconcile(
             StoredObject statefulSet,
             NavigableMap<Integer, StoredObject> pods,
-            ControllerSnapshot snapshot,
-            Instant now,
-            ControllerResult.Builder result) {
+            ControllerPass pass) {
         int desired = WorkloadCounts.desiredReplicas(statefulSet);
         boolean parallel =
                 statefulSet.content().text("spec", "podManagementPolicy").equals("Parallel");
         for (int ordinal = 0; ordinal < desired; ordinal++) {
             StoredObject pod = pods.get(ordinal);
             if (pod == null) {
-                createClaims(statefulSet, ordinal, snapshot, now, result);
-                result.write(
-                        ControllerWrites.create(
-                                ResourceType.PODS, newPod(statefulSet, ordinal, now)));
+                createClaims(statefulSet, ordinal, pass);
+                pass.create(ResourceType.PODS, newPod(statefulSet, ordinal, pass.now()));
             } else if (PodFields.isTerminal(pod)) {
-                result.write(ControllerWrites.delete(pod, now));
+                pass.delete(pod);
             }
             if (!parallel && (pod == null || !PodFields.isReadyAndActive(pod))) {
                 return;
@@ -65,20 +55,19 @@ final class StatefulSetController implements SimulatedController {
         }
         Map<Integer, StoredObject> excess = pods.tailMap(desired, true).descendingMap();
         for (StoredObject pod : excess.values()) {
-            result.write(ControllerWrites.delete(pod, now));
+            pass.delete(pod);
             if (!parallel) {
                 return;
             }
         }
-        rollingUpdate(statefulSet, pods, now, result);
+        rollingUpdate(statefulSet, pods, pass);
     }
 
     /** Deletes the outdated pod with the highest ordinal, once all pods are ready. */
     private static void rollingUpdate(
             StoredObject statefulSet,
             NavigableMap<Integer, StoredObject> pods,
-            Instant now,
-            ControllerResult.Builder result) {
+            ControllerPass pass) {
         boolean onDelete =
                 statefulSet.content().text("spec", "updateStrategy", "type").equals("OnDelete");
         boolean allReady = pods.values().stream().allMatch(PodFields::isReadyAndActive);
@@ -91,38 +80,25 @@ final class StatefulSetController implements SimulatedController {
                         .at("spec", "updateStrategy", "rollingUpdate", "partition")
                         .asInt();
         pods.tailMap(partition, true).descendingMap().values().stream()
-                .filter(pod ->
-                        !templateHash(statefulSet).equals(pod.content().labels().get(HASH_LABEL)))
+                .filter(pod -> !isUpdated(pod, statefulSet))
                 .findFirst()
-                .ifPresent(pod -> result.write(ControllerWrites.delete(pod, now)));
+                .ifPresent(pass::delete);
     }
 
-    private static void createClaims(
-            StoredObject statefulSet,
-            int ordinal,
-            ControllerSnapshot snapshot,
-            Instant now,
-            ControllerResult.Builder result) {
+    private static void createClaims(StoredObject statefulSet, int ordinal, ControllerPass pass) {
         Namespace namespace = statefulSet.key().namespace();
         for (JsonNode template : statefulSet.content().items("spec", "volumeClaimTemplates")) {
             String name = claimName(statefulSet, template, ordinal);
-            if (snapshot.get(ResourceType.VOLUME_CLAIMS, namespace, name).isEmpty()) {
+            if (pass.snapshot().get(ResourceType.VOLUME_CLAIMS, namespace, name).isEmpty()) {
                 ObjectNode claim =
                         ControllerWrites.newObject(
-                                "v1", "PersistentVolumeClaim", namespace, name, now);
-                ObjectNode metadata = claim.withObject("/metadata");
-                for (String field : new String[] {"labels", "annotations"}) {
-                    if (template.path("metadata").path(field).isObject()) {
-                        metadata.set(field, template.path("metadata").path(field).deepCopy());
-                    }
-                }
+                                "v1", "PersistentVolumeClaim", namespace, name, pass.now());
+                ControllerWrites.copyTemplate(template, claim);
                 statefulSet
                         .content()
                         .textMap("spec", "selector", "matchLabels")
-                        .forEach(metadata.withObject("/labels")::put);
-                claim.set("spec", template.path("spec").deepCopy());
-                claim.putObject("status").put("phase", "Pending");
-                result.write(ControllerWrites.create(ResourceType.VOLUME_CLAIMS, claim));
+                        .forEach(claim.withObject("/metadata/labels")::put);
+                pass.create(ResourceType.VOLUME_CLAIMS, claim);
             }
         }
     }
@@ -130,8 +106,7 @@ final class StatefulSetController implements SimulatedController {
     private static ObjectNode newPod(StoredObject statefulSet, int ordinal, Instant now) {
         String name = statefulSet.key().name() + "-" + ordinal;
         ObjectNode pod = ControllerWrites.podFromTemplate(statefulSet, name, now);
-        pod.withObject("/metadata")
-                .withObject("/labels")
+        pod.withObject("/metadata/labels")
                 .put("statefulset.kubernetes.io/pod-name", name)
                 .put("apps.kubernetes.io/pod-index", Integer.toString(ordinal))
                 .put(HASH_LABEL, templateHash(statefulSet));
@@ -156,25 +131,20 @@ final class StatefulSetController implements SimulatedController {
                 + ordinal;
     }
 
-    private static Optional<Write> updateStatus(
-            StoredObject statefulSet, NavigableMap<Integer, StoredObject> owned) {
+    private static void updateStatus(
+            StoredObject statefulSet,
+            NavigableMap<Integer, StoredObject> owned,
+            ControllerPass pass) {
         List<StoredObject> pods = List.copyOf(owned.values());
         int ready = (int) pods.stream().filter(PodFields::isReadyAndActive).count();
-        int updated =
-                (int)
-                        pods.stream()
-                                .filter(pod ->
-                                        templateHash(statefulSet)
-                                                .equals(pod.content().labels().get(HASH_LABEL)))
-                                .count();
+        int updated = (int) pods.stream().filter(pod -> isUpdated(pod, statefulSet)).count();
         String revision = statefulSet.key().name() + "-" + templateHash(statefulSet);
         boolean complete = updated == pods.size();
         String currentRevision = statefulSet.content().text("status", "currentRevision");
-        return ControllerWrites.update(
+        pass.updateStatus(
                 statefulSet,
-                root ->
-                        root.withObject("/status")
-                                .put("observedGeneration", WorkloadCounts.generation(statefulSet))
+                status ->
+                        status.put("observedGeneration", WorkloadCounts.generation(statefulSet))
                                 .put("replicas", pods.size())
                                 .put("readyReplicas", ready)
                                 .put("availableReplicas", ready)
@@ -187,6 +157,10 @@ final class StatefulSetController implements SimulatedController {
                                                 ? revision
                                                 : currentRevision)
                                 .put("collisionCount", 0));
+    }
+
+    private static boolean isUpdated(StoredObject pod, StoredObject statefulSet) {
+        return templateHash(statefulSet).equals(pod.content().labels().get(HASH_LABEL));
     }
 
     private static String templateHash(StoredObject statefulSet) {

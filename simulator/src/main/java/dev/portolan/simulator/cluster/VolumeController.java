@@ -10,7 +10,6 @@ import dev.portolan.model.resource.Write;
 import dev.portolan.model.workload.VolumeRequirement;
 import dev.portolan.simulator.cluster.SimulatedMemberSpec.StorageClassSpec;
 
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,26 +36,23 @@ final class VolumeController implements SimulatedController {
     }
 
     @Override
-    public ControllerResult reconcileAll(ControllerSnapshot snapshot, Instant now) {
-        var result = new ControllerResult.Builder();
-        Map<String, Bytes> freeByClass = freeCapacity(snapshot);
-        for (StoredObject claim : snapshot.list(ResourceType.VOLUME_CLAIMS)) {
+    public void reconcileAll(ControllerPass pass) {
+        Map<String, Bytes> freeByClass = freeCapacity(pass.snapshot());
+        for (StoredObject claim : pass.snapshot().list(ResourceType.VOLUME_CLAIMS)) {
             if (!claim.content().text("status", "phase").equals("Bound")
                     && !ControllerWrites.isTerminating(claim)) {
-                provision(claim, snapshot, freeByClass, now, result);
+                provision(claim, freeByClass, pass);
             }
         }
-        for (StoredObject volume : snapshot.list(ResourceType.VOLUMES)) {
-            reclaim(volume, snapshot, result);
+        for (StoredObject volume : pass.snapshot().list(ResourceType.VOLUMES)) {
+            reclaim(volume, pass);
         }
         freeByClass.forEach((name, bytes) ->
-                snapshot.get(CAPACITIES, Namespace.of("kube-system"), "simulated-" + name)
+                pass.snapshot()
+                        .get(CAPACITIES, Namespace.of("kube-system"), "simulated-" + name)
                         .ifPresent(capacity ->
-                                result.write(
-                                        ControllerWrites.update(
-                                                capacity,
-                                                root -> root.put("capacity", bytes.toString())))));
-        return result.build();
+                                pass.update(
+                                        capacity, root -> root.put("capacity", bytes.toString()))));
     }
 
     private Map<String, Bytes> freeCapacity(ControllerSnapshot snapshot) {
@@ -72,23 +68,17 @@ final class VolumeController implements SimulatedController {
     }
 
     private void provision(
-            StoredObject claim,
-            ControllerSnapshot snapshot,
-            Map<String, Bytes> freeByClass,
-            Instant now,
-            ControllerResult.Builder result) {
-        Optional<StoredObject> storageClass = storageClass(claim, snapshot);
+            StoredObject claim, Map<String, Bytes> freeByClass, ControllerPass pass) {
+        Optional<StoredObject> storageClass = storageClass(claim, pass.snapshot());
         String requested = claim.content().text("spec", "resources", "requests", "storage");
         Bytes size = requested.isEmpty() ? Bytes.ZERO : Bytes.parse(requested);
         String className = storageClass.map(found -> found.key().name()).orElse("");
         boolean fits =
                 storageClass.isPresent()
                         && freeByClass.getOrDefault(className, size).compareTo(size) >= 0
-                        && sourceIsReady(claim, snapshot);
+                        && sourceIsReady(claim, pass.snapshot());
         if (!fits) {
-            result.write(
-                    ControllerWrites.update(
-                            claim, root -> root.withObject("/status").put("phase", "Pending")));
+            pass.updateStatus(claim, status -> status.put("phase", "Pending"));
             return;
         }
         freeByClass.computeIfPresent(
@@ -97,18 +87,18 @@ final class VolumeController implements SimulatedController {
         sourceSnapshot(claim)
                 .ifPresentOrElse(
                         snapshotName ->
-                                result.effect(
+                                pass.effect(
                                         new ControllerEffect.RestoreSnapshot(
                                                 namespace, snapshotName, claim.key().name())),
                         () ->
-                                result.effect(
+                                pass.effect(
                                         new ControllerEffect.CreateVolume(
                                                 namespace, claim.key().name())));
         String volume = "pvc-" + claim.content().uid();
-        if (snapshot.get(ResourceType.VOLUMES, Namespace.NONE, volume).isEmpty()) {
-            result.write(createVolume(claim, volume, storageClass.get(), now));
+        if (pass.snapshot().get(ResourceType.VOLUMES, Namespace.NONE, volume).isEmpty()) {
+            createVolume(claim, volume, storageClass.get(), pass);
         }
-        result.write(ControllerWrites.update(claim, root -> bind(root, volume, className)));
+        pass.update(claim, root -> bind(root, volume, className));
     }
 
     private static Optional<StoredObject> storageClass(
@@ -144,10 +134,11 @@ final class VolumeController implements SimulatedController {
                 .orElse(true);
     }
 
-    private Write createVolume(
-            StoredObject claim, String name, StoredObject storageClass, Instant now) {
+    private void createVolume(
+            StoredObject claim, String name, StoredObject storageClass, ControllerPass pass) {
         ObjectNode volume =
-                ControllerWrites.newObject("v1", "PersistentVolume", Namespace.NONE, name, now);
+                ControllerWrites.newObject(
+                        "v1", "PersistentVolume", Namespace.NONE, name, pass.now());
         ObjectNode spec = volume.putObject("spec");
         spec.set("capacity", claim.content().at("spec", "resources", "requests").deepCopy());
         spec.set("accessModes", claim.content().at("spec", "accessModes").deepCopy());
@@ -169,7 +160,7 @@ final class VolumeController implements SimulatedController {
                         "volumeHandle",
                         paths.claim(claim.key().namespace(), claim.key().name()).toString());
         volume.putObject("status").put("phase", "Bound");
-        return ControllerWrites.create(ResourceType.VOLUMES, volume);
+        pass.create(ResourceType.VOLUMES, volume);
     }
 
     private static void bind(ObjectNode root, String volume, String className) {
@@ -180,12 +171,12 @@ final class VolumeController implements SimulatedController {
         status.set("capacity", spec.path("resources").path("requests").deepCopy());
     }
 
-    private static void reclaim(
-            StoredObject volume, ControllerSnapshot snapshot, ControllerResult.Builder result) {
+    private static void reclaim(StoredObject volume, ControllerPass pass) {
         Namespace namespace = Namespace.of(volume.content().text("spec", "claimRef", "namespace"));
         String claim = volume.content().text("spec", "claimRef", "name");
         boolean claimed =
-                snapshot.get(ResourceType.VOLUME_CLAIMS, namespace, claim)
+                pass.snapshot()
+                        .get(ResourceType.VOLUME_CLAIMS, namespace, claim)
                         .filter(found ->
                                 found.content()
                                         .uid()
@@ -195,15 +186,13 @@ final class VolumeController implements SimulatedController {
             return;
         }
         String policy = volume.content().text("spec", "persistentVolumeReclaimPolicy");
-        if (policy.equals("Delete") && !isProtected(namespace, claim, snapshot)) {
-            if (snapshot.get(ResourceType.VOLUME_CLAIMS, namespace, claim).isEmpty()) {
-                result.effect(new ControllerEffect.DeleteVolume(namespace, claim));
+        if (policy.equals("Delete") && !isProtected(namespace, claim, pass.snapshot())) {
+            if (pass.snapshot().get(ResourceType.VOLUME_CLAIMS, namespace, claim).isEmpty()) {
+                pass.effect(new ControllerEffect.DeleteVolume(namespace, claim));
             }
-            result.write(Write.delete(volume.key(), volume.revision()));
+            pass.write(Write.delete(volume.key(), volume.revision()));
         } else {
-            result.write(
-                    ControllerWrites.update(
-                            volume, root -> root.withObject("/status").put("phase", "Released")));
+            pass.updateStatus(volume, status -> status.put("phase", "Released"));
         }
     }
 

@@ -4,12 +4,10 @@ import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.BasicFileAttributes;
 
 /**
  * Executes the volume and snapshot effects of the simulated controllers on the file system. Every
@@ -54,28 +52,20 @@ final class VolumeDirectories {
         Path staging = target.resolveSibling(target.getFileName() + STAGING_SUFFIX);
         deleteRecursively(staging);
         deleteRecursively(target);
-        Files.createDirectories(staging);
-        Files.walkFileTree(
-                source,
-                new SimpleFileVisitor<>() {
-                    @Override
-                    public FileVisitResult preVisitDirectory(
-                            Path directory, BasicFileAttributes attributes) throws IOException {
-                        Files.createDirectories(staging.resolve(source.relativize(directory)));
-                        return FileVisitResult.CONTINUE;
-                    }
-
-                    @Override
-                    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-                            throws IOException {
-                        Files.copy(
-                                file,
-                                staging.resolve(source.relativize(file)),
-                                StandardCopyOption.COPY_ATTRIBUTES);
-                        return FileVisitResult.CONTINUE;
-                    }
-                });
+        copyTree(source, staging);
         Files.move(staging, target, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private static void copyTree(Path source, Path target) throws IOException {
+        Files.createDirectories(target);
+        for (Path entry : MoreFiles.listFiles(source)) {
+            Path copy = target.resolve(source.relativize(entry));
+            if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
+                copyTree(entry, copy);
+            } else {
+                Files.copy(entry, copy, StandardCopyOption.COPY_ATTRIBUTES);
+            }
+        }
     }
 
     private static void deleteRecursively(Path root) throws IOException {

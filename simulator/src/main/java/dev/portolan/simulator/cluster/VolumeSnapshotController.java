@@ -6,7 +6,6 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 
-import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -19,66 +18,56 @@ final class VolumeSnapshotController implements SimulatedController {
             "snapshot.storage.kubernetes.io/volumesnapshot-bound-protection";
 
     @Override
-    public ControllerResult reconcileAll(ControllerSnapshot snapshot, Instant now) {
-        var result = new ControllerResult.Builder();
-        for (StoredObject volumeSnapshot : snapshot.list(ResourceType.VOLUME_SNAPSHOTS)) {
+    public void reconcileAll(ControllerPass pass) {
+        for (StoredObject volumeSnapshot : pass.snapshot().list(ResourceType.VOLUME_SNAPSHOTS)) {
             if (ControllerWrites.isTerminating(volumeSnapshot)) {
-                result.effect(
+                pass.effect(
                         new ControllerEffect.DeleteSnapshot(
                                 volumeSnapshot.key().namespace(), volumeSnapshot.key().name()));
-                result.write(ObjectFinalizers.remove(volumeSnapshot, FINALIZER));
+                ObjectFinalizers.remove(volumeSnapshot, FINALIZER).ifPresent(pass::write);
             } else if (!volumeSnapshot.content().at("status", "readyToUse").asBoolean()) {
-                takeSnapshot(volumeSnapshot, snapshot, now, result);
+                takeSnapshot(volumeSnapshot, pass);
             }
         }
-        return result.build();
     }
 
-    private static void takeSnapshot(
-            StoredObject volumeSnapshot,
-            ControllerSnapshot snapshot,
-            Instant now,
-            ControllerResult.Builder result) {
+    private static void takeSnapshot(StoredObject volumeSnapshot, ControllerPass pass) {
         Namespace namespace = volumeSnapshot.key().namespace();
         String claim = volumeSnapshot.content().text("spec", "source", "persistentVolumeClaimName");
         Optional<StoredObject> source =
-                snapshot.get(ResourceType.VOLUME_CLAIMS, namespace, claim)
+                pass.snapshot()
+                        .get(ResourceType.VOLUME_CLAIMS, namespace, claim)
                         .filter(found -> found.content().text("status", "phase").equals("Bound"));
         if (source.isEmpty()) {
-            result.write(
-                    ControllerWrites.update(
-                            volumeSnapshot,
-                            root ->
-                                    root.withObject("/status")
-                                            .put("readyToUse", false)
-                                            .withObject("/error")
-                                            .put(
-                                                    "message",
-                                                    "claim \""
-                                                            + claim
-                                                            + "\" does not exist or is not"
-                                                            + " bound")));
+            pass.updateStatus(
+                    volumeSnapshot,
+                    status ->
+                            status.put("readyToUse", false)
+                                    .withObject("/error")
+                                    .put(
+                                            "message",
+                                            "claim \""
+                                                    + claim
+                                                    + "\" does not exist or is not"
+                                                    + " bound"));
             return;
         }
-        result.effect(
+        pass.effect(
                 new ControllerEffect.TakeSnapshot(namespace, claim, volumeSnapshot.key().name()));
-        result.write(
-                ControllerWrites.update(
-                        volumeSnapshot,
-                        root -> {
-                            ObjectFinalizers.add(root, FINALIZER);
-                            ObjectNode status = root.withObject("/status");
-                            status.remove("error");
-                            status.put("readyToUse", true)
-                                    .put("creationTime", ControllerWrites.timestamp(now))
-                                    .put(
-                                            "boundVolumeSnapshotContentName",
-                                            "snapcontent-" + volumeSnapshot.content().uid())
-                                    .put(
-                                            "restoreSize",
-                                            source.get()
-                                                    .content()
-                                                    .text("status", "capacity", "storage"));
-                        }));
+        pass.update(
+                volumeSnapshot,
+                root -> {
+                    ObjectFinalizers.add(root, FINALIZER);
+                    ObjectNode status = root.withObject("/status");
+                    status.remove("error");
+                    status.put("readyToUse", true)
+                            .put("creationTime", ControllerWrites.timestamp(pass.now()))
+                            .put(
+                                    "boundVolumeSnapshotContentName",
+                                    "snapcontent-" + volumeSnapshot.content().uid())
+                            .put(
+                                    "restoreSize",
+                                    source.get().content().text("status", "capacity", "storage"));
+                });
     }
 }

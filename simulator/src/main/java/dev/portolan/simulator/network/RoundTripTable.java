@@ -5,11 +5,11 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -25,7 +25,7 @@ public final class RoundTripTable {
 
     /** Builds a table. If a pair occurs twice, the later value wins. */
     public RoundTripTable(Iterable<RoundTrip> roundTrips) {
-        Map<Pair, RoundTrip> byPair = new TreeMap<>();
+        Map<Pair, RoundTrip> byPair = new HashMap<>();
         Set<CloudRegion> regions = new TreeSet<>();
         for (RoundTrip roundTrip : roundTrips) {
             byPair.put(Pair.of(roundTrip.from(), roundTrip.to()), roundTrip);
@@ -104,15 +104,9 @@ public final class RoundTripTable {
         }
     }
 
-    private record Pair(CloudRegion low, CloudRegion high) implements Comparable<Pair> {
+    private record Pair(CloudRegion low, CloudRegion high) {
         static Pair of(CloudRegion a, CloudRegion b) {
             return a.compareTo(b) <= 0 ? new Pair(a, b) : new Pair(b, a);
-        }
-
-        @Override
-        public int compareTo(Pair other) {
-            int byLow = low.compareTo(other.low);
-            return byLow != 0 ? byLow : high.compareTo(other.high);
         }
     }
 }

@@ -10,13 +10,12 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 
 /**
@@ -37,16 +36,19 @@ public final class SimulatedNetwork implements AutoCloseable {
 
     private final RoundTripTable table;
     private final List<ListenerProxy> proxies = new CopyOnWriteArrayList<>();
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
-    private volatile NetworkState state;
+    private final Map<ClusterName, Site> sites = new ConcurrentHashMap<>();
+
+    /** The round-trip times in milliseconds that override the table, by pair of clusters. */
+    private final Map<Set<ClusterName>, Double> roundTrips = new ConcurrentHashMap<>();
+
+    private record Site(CloudRegion location, String prefix, LinkFaults faults) {}
 
     /**
      * @param controlLocation the region of the control cluster
      */
     public SimulatedNetwork(RoundTripTable table, CloudRegion controlLocation) {
         this.table = table;
-        this.state = NetworkState.EMPTY.withSite(CONTROL, controlLocation, "");
+        sites.put(CONTROL, new Site(controlLocation, "", LinkFaults.NONE));
     }
 
     /**
@@ -56,8 +58,8 @@ public final class SimulatedNetwork implements AutoCloseable {
      * @throws IllegalArgumentException if the table lacks the round-trip time to another cluster
      */
     public void join(ClusterName cluster, CloudRegion location, String prefix) {
-        state.sites().values().forEach(other -> table.millis(location, other.location()));
-        updateState(before -> before.withSite(cluster, location, prefix));
+        sites.values().forEach(other -> table.millis(location, other.location()));
+        sites.put(cluster, new Site(location, prefix, LinkFaults.NONE));
     }
 
     /**
@@ -101,7 +103,7 @@ public final class SimulatedNetwork implements AutoCloseable {
         requireSite(a);
         requireSite(b);
         LOG.info("event=network-round-trip a={} b={} millis={}", a, b, millis);
-        updateState(before -> before.withRoundTrip(a, b, millis));
+        roundTrips.put(Set.copyOf(List.of(a, b)), millis);
     }
 
     /** Returns the current round-trip time between two clusters, ignoring faults. */
@@ -109,8 +111,7 @@ public final class SimulatedNetwork implements AutoCloseable {
         if (a.equals(b)) {
             return 0;
         }
-        NetworkState current = state;
-        return current.roundTripMillis(a, b)
+        return Optional.ofNullable(roundTrips.get(Set.of(a, b)))
                 .orElseGet(
                         () -> table.millis(requireSite(a).location(), requireSite(b).location()));
     }
@@ -156,7 +157,7 @@ public final class SimulatedNetwork implements AutoCloseable {
     ClusterName clusterOf(InetAddress address) {
         String text = address.getHostAddress();
         String prefix = text.substring(0, Math.max(0, text.lastIndexOf('.')));
-        return state.sites().entrySet().stream()
+        return sites.entrySet().stream()
                 .filter(cluster -> cluster.getValue().prefix().equals(prefix))
                 .map(Map.Entry::getKey)
                 .findFirst()
@@ -185,13 +186,10 @@ public final class SimulatedNetwork implements AutoCloseable {
     boolean awaitOpen(ClusterName a, ClusterName b) throws InterruptedException {
         LinkFaults.Flow flow = flow(a, b);
         if (flow == LinkFaults.Flow.STALLED) {
-            lock.lockInterruptibly();
-            try {
+            synchronized (this) {
                 for (flow = flow(a, b); flow == LinkFaults.Flow.STALLED; flow = flow(a, b)) {
-                    changed.await();
+                    wait();
                 }
-            } finally {
-                lock.unlock();
             }
         }
         return flow == LinkFaults.Flow.OPEN;
@@ -201,71 +199,24 @@ public final class SimulatedNetwork implements AutoCloseable {
             ClusterName cluster, String description, UnaryOperator<LinkFaults> fault) {
         requireSite(cluster);
         LOG.info("event=network-fault cluster={} fault={}", cluster, description);
-        updateState(before -> before.withFaults(cluster, fault));
+        synchronized (this) {
+            Site site = requireSite(cluster);
+            sites.put(
+                    cluster, new Site(site.location(), site.prefix(), fault.apply(site.faults())));
+            notifyAll();
+        }
         proxies.forEach(ListenerProxy::applyFaults);
     }
 
-    private NetworkState.Site requireSite(ClusterName cluster) {
-        NetworkState.Site site = state.sites().get(cluster);
+    private Site requireSite(ClusterName cluster) {
+        Site site = sites.get(cluster);
         if (site == null) {
             throw new IllegalArgumentException(
                     "cluster "
                             + cluster
                             + " is not in this network; known clusters: "
-                            + state.sites().keySet());
+                            + sites.keySet());
         }
         return site;
-    }
-
-    private void updateState(UnaryOperator<NetworkState> change) {
-        lock.lock();
-        try {
-            state = change.apply(state);
-            changed.signalAll();
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /**
-     * The immutable configuration of the network: clusters, their faults, and round-trip overrides.
-     */
-    private record NetworkState(
-            Map<ClusterName, Site> sites, Map<ClusterName, Map<ClusterName, Double>> roundTrips) {
-        static final NetworkState EMPTY = new NetworkState(Map.of(), Map.of());
-
-        record Site(CloudRegion location, String prefix, LinkFaults faults) {}
-
-        NetworkState withSite(ClusterName cluster, CloudRegion location, String prefix) {
-            Map<ClusterName, Site> updated = new HashMap<>(sites);
-            updated.put(cluster, new Site(location, prefix, LinkFaults.NONE));
-            return new NetworkState(Map.copyOf(updated), roundTrips);
-        }
-
-        NetworkState withFaults(ClusterName cluster, UnaryOperator<LinkFaults> fault) {
-            Map<ClusterName, Site> changed = new HashMap<>(sites);
-            changed.computeIfPresent(
-                    cluster,
-                    (name, site) -> new Site(site.location, site.prefix, fault.apply(site.faults)));
-            return new NetworkState(Map.copyOf(changed), roundTrips);
-        }
-
-        NetworkState withRoundTrip(ClusterName a, ClusterName b, double millis) {
-            Map<ClusterName, Map<ClusterName, Double>> changed = new HashMap<>(roundTrips);
-            changed.merge(a, Map.of(b, millis), NetworkState::merged);
-            changed.merge(b, Map.of(a, millis), NetworkState::merged);
-            return new NetworkState(sites, Map.copyOf(changed));
-        }
-
-        Optional<Double> roundTripMillis(ClusterName a, ClusterName b) {
-            return Optional.ofNullable(roundTrips.getOrDefault(a, Map.of()).get(b));
-        }
-
-        private static Map<ClusterName, Double> merged(
-                Map<ClusterName, Double> old, Map<ClusterName, Double> overrides) {
-            Map<ClusterName, Double> all = new HashMap<>(old);
-            all.putAll(overrides);
-            return Map.copyOf(all);
-        }
     }
 }
