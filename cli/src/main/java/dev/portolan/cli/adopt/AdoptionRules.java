@@ -123,29 +123,27 @@ final class AdoptionRules {
      * record of the last manifest, so that the next {@code kubectl apply} can remove fields.
      */
     static Document template(ResourceType type, Document object) {
-        return TemplateSanitizer.sanitize(object)
-                .edit(root -> {
-                    ObjectNode annotations =
-                            root.withObject("/metadata/annotations").remove(SERVER_ANNOTATIONS);
-                    object.optionalText("metadata", "annotations", LAST_APPLIED)
-                            .ifPresent(manifest -> annotations.put(LAST_APPLIED, manifest));
-                    if (annotations.isEmpty()) {
-                        root.withObject("/metadata").remove("annotations");
-                    }
-                    // Servers before 1.34 write a null here.
-                    root.findParents("creationTimestamp")
-                            .forEach(parent -> {
-                                if (parent.get("creationTimestamp").isNull()) {
-                                    ((ObjectNode) parent).remove("creationTimestamp");
-                                }
-                            });
-                    if (type.equals(ResourceType.SERVICES)) {
-                        removeAllocated(
-                                root.withObject("/spec"), object.at("metadata", "managedFields"));
-                    } else if (type.equals(ResourceType.VOLUME_CLAIMS)) {
-                        root.withObject("/spec").remove("volumeName");
+        ObjectNode root = TemplateSanitizer.sanitize(object).mutableCopy();
+        ObjectNode annotations =
+                root.withObject("/metadata/annotations").remove(SERVER_ANNOTATIONS);
+        object.optionalText("metadata", "annotations", LAST_APPLIED)
+                .ifPresent(manifest -> annotations.put(LAST_APPLIED, manifest));
+        if (annotations.isEmpty()) {
+            root.withObject("/metadata").remove("annotations");
+        }
+        // Servers before 1.34 write a null here.
+        root.findParents("creationTimestamp")
+                .forEach(parent -> {
+                    if (parent.get("creationTimestamp").isNull()) {
+                        ((ObjectNode) parent).remove("creationTimestamp");
                     }
                 });
+        if (type.equals(ResourceType.SERVICES)) {
+            removeAllocated(root.withObject("/spec"), object.at("metadata", "managedFields"));
+        } else if (type.equals(ResourceType.VOLUME_CLAIMS)) {
+            root.withObject("/spec").remove("volumeName");
+        }
+        return Document.wrap(root);
     }
 
     /** Returns the field managers of an object, without Portolan and the subresources. */

@@ -1,5 +1,7 @@
 package dev.portolan.cli.adopt;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.cli.adopt.AdoptionPlan.Candidate;
@@ -17,6 +19,7 @@ import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.propagation.apply.DesiredObject;
@@ -51,7 +54,6 @@ public record NamespaceAdoption(
 
     private static final String FIELD_MANAGER = "?fieldManager=portolan-adopt";
 
-    private static final String JSON = "application/json";
     private static final ConditionPoller POLLER = new ConditionPoller(Duration.ofMillis(250));
 
     static boolean isPending(Document template, ClusterName member) {
@@ -73,8 +75,7 @@ public record NamespaceAdoption(
                             ObjectSkeleton.of("v1", "Namespace", Namespace.NONE, namespace.name()));
             var _ =
                     ControlClient.require(
-                            control.send("POST", path, JSON, object.toJson()),
-                            "create namespace " + namespace);
+                            control.send("POST", path, object), "create namespace " + namespace);
             return true;
         }
         return false;
@@ -168,42 +169,32 @@ public record NamespaceAdoption(
         if (existing.isEmpty()) {
             send("POST", object.collectionPath(), object.template().edit(mark));
         } else if (isPending(existing.get(), member)) {
-            send(
-                    "PUT",
-                    object.path(),
-                    object.template()
-                            .edit(
-                                    mark.andThen(root ->
-                                            root.withObject("/metadata")
-                                                    .put(
-                                                            "resourceVersion",
-                                                            existing.get()
-                                                                    .text(
-                                                                            "metadata",
-                                                                            "resourceVersion")))));
+            ObjectNode replacement = object.template().mutableCopy();
+            mark.accept(replacement);
+            replacement
+                    .withObject("/metadata")
+                    .put("resourceVersion", existing.get().text("metadata", "resourceVersion"));
+            send("PUT", object.path(), Document.wrap(replacement));
         } else {
-            send("PATCH", object.path(), Document.empty().edit(mark));
+            patch(object.path(), mark);
             return;
         }
         // The tools that wrote the object now own the template's fields, so that their next
         // server-side apply can remove one. A create would assign all fields to this command.
         if (!object.authors().isEmpty()) {
-            send(
-                    "PATCH",
+            patch(
                     object.path(),
-                    Document.empty()
-                            .edit(root ->
-                                    root.putObject("metadata")
-                                            .putArray("managedFields")
-                                            .addAll(object.authors())));
+                    root ->
+                            root.putObject("metadata")
+                                    .putArray("managedFields")
+                                    .addAll(object.authors()));
         }
     }
 
     /** An existing policy only gains selectors, so that the user's changes to it stay. */
     private void storePolicy(List<Candidate> selected) {
         Document fresh = AdoptionRules.policy(namespace, member);
-        String collection =
-                ControlClient.path(ResourceType.PLACEMENT_POLICIES, "v1alpha1", namespace, "");
+        String collection = ControlClient.path(ResourceType.PLACEMENT_POLICIES, namespace, "");
         String path = collection + "/" + fresh.name();
         Optional<Document> existing = control.find(path);
         Document policy =
@@ -214,15 +205,13 @@ public record NamespaceAdoption(
         if (existing.isEmpty()) {
             send("POST", collection, policy);
         } else {
-            send(
-                    "PATCH",
+            patch(
                     path,
-                    Document.empty()
-                            .edit(root ->
-                                    root.putObject("spec")
-                                            .set(
-                                                    "resourceSelectors",
-                                                    policy.at("spec", "resourceSelectors"))));
+                    root ->
+                            root.putObject("spec")
+                                    .set(
+                                            "resourceSelectors",
+                                            policy.at("spec", "resourceSelectors")));
         }
     }
 
@@ -261,14 +250,12 @@ public record NamespaceAdoption(
     }
 
     private void resume(Candidate object) {
-        send(
-                "PATCH",
+        patch(
                 object.path(),
-                Document.empty()
-                        .edit(root ->
-                                root.withObject("/metadata/annotations")
-                                        .putNull(PropagationAnnotations.SUSPEND)
-                                        .putNull(PENDING)));
+                root ->
+                        root.withObject("/metadata/annotations")
+                                .putNull(PropagationAnnotations.SUSPEND)
+                                .putNull(PENDING));
     }
 
     private void copyIfAbsent(Candidate release) {
@@ -289,31 +276,24 @@ public record NamespaceAdoption(
         if (live.isEmpty()) {
             return false;
         }
-        Document patch =
-                Document.empty()
-                        .edit(root -> {
-                            ObjectNode metadata =
-                                    root.putObject("metadata")
-                                            .put(
-                                                    "resourceVersion",
-                                                    live.get().text("metadata", "resourceVersion"));
-                            metadata.putObject("annotations").putNull(WorkloadAdoption.ANNOTATION);
-                            metadata.putArray("managedFields")
-                                    .addAll(
-                                            live.get().items("metadata", "managedFields").stream()
-                                                    .filter(entry ->
-                                                            entry.has("subresource")
-                                                                    || entry.path("manager")
-                                                                            .asText()
-                                                                            .equals(
-                                                                                    ManagedMetadata
-                                                                                            .FIELD_MANAGER))
-                                                    .toList());
-                        });
+        ObjectNode patch = Json.mapper().createObjectNode();
+        ObjectNode metadata = patch.putObject("metadata");
+        metadata.put("resourceVersion", live.get().text("metadata", "resourceVersion"));
+        metadata.putObject("annotations").putNull(WorkloadAdoption.ANNOTATION);
+        ArrayNode kept = metadata.putArray("managedFields");
+        for (JsonNode entry : live.get().items("metadata", "managedFields")) {
+            if (entry.has("subresource")
+                    || entry.path("manager").asText().equals(ManagedMetadata.FIELD_MANAGER)) {
+                kept.add(entry);
+            }
+        }
         MemberApi api = cluster.connection().api();
         MemberApi.Response response =
                 api.send(
-                        "PATCH", object.path().substring(1), "application/merge-patch+json", patch);
+                        "PATCH",
+                        object.path().substring(1),
+                        "application/merge-patch+json",
+                        Document.wrap(patch));
         if (response.code() == 409) {
             return false;
         }
@@ -322,11 +302,14 @@ public record NamespaceAdoption(
     }
 
     private void send(String method, String path, Document body) {
-        String type = method.equals("PATCH") ? "application/merge-patch+json" : JSON;
+
         var _ =
                 ControlClient.require(
-                        control.send(method, path + FIELD_MANAGER, type, body.toJson()),
-                        method + " " + path);
+                        control.send(method, path + FIELD_MANAGER, body), method + " " + path);
+    }
+
+    private void patch(String path, Consumer<ObjectNode> patch) {
+        send("PATCH", path, Document.empty().edit(patch));
     }
 
     private void await(String goal, Supplier<Optional<String>> obstacle)

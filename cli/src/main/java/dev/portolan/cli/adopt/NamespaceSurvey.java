@@ -24,7 +24,7 @@ import java.util.Optional;
 
 /**
  * Reads a namespace of a member, and decides what can be adopted. It changes nothing, and uses only
- * the caller's credentials in both clusters. Not thread-safe.
+ * the caller's credentials in both clusters. Use an instance once, from one thread.
  */
 public final class NamespaceSurvey {
     /** Portolan changes and deletes copies for the user, who must have those rights already. */
@@ -40,7 +40,7 @@ public final class NamespaceSurvey {
     private final List<Candidate> helmReleases = new ArrayList<>();
     private final List<Skipped> skipped = new ArrayList<>();
 
-    private NamespaceSurvey(
+    public NamespaceSurvey(
             ControlClient control,
             ClusterClient cluster,
             MemberCluster member,
@@ -56,15 +56,7 @@ public final class NamespaceSurvey {
      *
      * @throws ClientException if the namespace or the member cannot be adopted from
      */
-    public static AdoptionPlan run(
-            ControlClient control,
-            ClusterClient cluster,
-            MemberCluster member,
-            Namespace namespace) {
-        return new NamespaceSurvey(control, cluster, member, namespace).run();
-    }
-
-    private AdoptionPlan run() {
+    public AdoptionPlan run() {
         requireAdoptable();
         cluster.connection().discover().preferredVersions().values().stream()
                 .filter(resource ->
@@ -209,12 +201,7 @@ public final class NamespaceSurvey {
                     "differs from the template of the same name; delete or correct the template");
         }
         String ownPolicy = NamespaceAdoption.policyName(namespace, member.name());
-        return control.find(
-                        ControlClient.path(
-                                ResourceType.PLACEMENTS,
-                                "v1alpha1",
-                                namespace,
-                                candidate.ref().placementName()))
+        return control.find(ResourceType.PLACEMENTS, namespace, candidate.ref().placementName())
                 .map(Placement::read)
                 .map(Placement::spec)
                 .filter(placed ->
@@ -233,8 +220,7 @@ public final class NamespaceSurvey {
                 control.send(
                         "POST",
                         candidate.collectionPath() + "?dryRun=All&fieldValidation=Strict",
-                        "application/json",
-                        candidate.template().toJson());
+                        candidate.template());
         if (answer.status() == 404) {
             return Optional.empty(); // only in a dry run, which does not create the namespace
         }

@@ -3,6 +3,7 @@ package dev.portolan.cli.client;
 import dev.portolan.cli.client.ClientException.Reason;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 
@@ -16,6 +17,7 @@ import io.vertx.core.http.RequestOptions;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -59,9 +61,19 @@ public final class ControlClient implements AutoCloseable {
         return Optional.of(require(answer, "GET " + path).body());
     }
 
-    /** Returns all objects of one of Portolan's own kinds, in a namespace or in all. */
+    /** Returns an object of a core kind or of one of Portolan's own; empty if it does not exist. */
+    public Optional<Document> find(ResourceType type, Namespace namespace, String name) {
+        return find(path(type, namespace, name));
+    }
+
+    /** Returns the given namespace, or that of the kubeconfig's context if it is empty. */
+    public Namespace namespaceOrDefault(String name) {
+        return Namespace.of(name.isEmpty() ? kubeconfig.namespace() : name);
+    }
+
+    /** Returns all objects of a core kind or of one of Portolan's own, in a namespace or in all. */
     public List<Document> list(ResourceType type, Namespace namespace) {
-        return list(path(type, "v1alpha1", namespace, ""));
+        return list(path(type, namespace, ""));
     }
 
     /** Returns all objects at a collection's API path. */
@@ -89,6 +101,17 @@ public final class ControlClient implements AutoCloseable {
         }
     }
 
+    /** Sends a JSON body, which for {@code PATCH} is a merge patch. */
+    public Answer send(String method, String path, Document body) {
+        String type = method.equals("PATCH") ? "application/merge-patch+json" : "application/json";
+        return send(method, path, type, body.toJson());
+    }
+
+    /** Sets one field in the spec of an object. A failure names {@code action}. */
+    public void patchSpec(String path, String field, Object value, String action) {
+        require(send("PATCH", path, Json.document(Map.of("spec", Map.of(field, value)))), action);
+    }
+
     /**
      * Updates an object, or creates it if it does not exist.
      *
@@ -96,12 +119,8 @@ public final class ControlClient implements AutoCloseable {
      * @param query empty, or beginning with {@code ?}
      */
     public Answer upsert(String method, String collection, Document object, String query) {
-        String type = method.equals("PATCH") ? "application/merge-patch+json" : "application/json";
-        Answer answer =
-                send(method, collection + "/" + object.name() + query, type, object.toJson());
-        return answer.status() == 404
-                ? send("POST", collection + query, "application/json", object.toJson())
-                : answer;
+        Answer answer = send(method, collection + "/" + object.name() + query, object);
+        return answer.status() == 404 ? send("POST", collection + query, object) : answer;
     }
 
     /** Returns a successful response, or throws a {@link ClientException} that names the action. */
@@ -123,6 +142,11 @@ public final class ControlClient implements AutoCloseable {
                         : "/apis/" + type.group() + "/" + version;
         String scope = namespace.isNone() ? "" : "/namespaces/" + namespace;
         return root + scope + "/" + type.plural() + (name.isEmpty() ? "" : "/" + name);
+    }
+
+    /** Returns the API path for a core kind or one of Portolan's own. */
+    public static String path(ResourceType type, Namespace namespace, String name) {
+        return path(type, type.group().isEmpty() ? "v1" : "v1alpha1", namespace, name);
     }
 
     @Override

@@ -17,11 +17,9 @@ import org.slf4j.LoggerFactory;
 import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.util.Base64;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 
 /**
  * The credentials and impersonation of a kubeconfig's user. Files are read again for each request.
@@ -58,20 +56,18 @@ final class UserCredentials implements Interceptor {
         Optional<String> token = staticToken().or(provider::token);
         Optional<IssuedCertificate> certificate =
                 user.dataOrFile("client-certificate")
-                        .map(pem ->
-                                new IssuedCertificate(
-                                        pem,
-                                        user.dataOrFile("client-key")
-                                                .orElseThrow(() ->
-                                                        user.problem(
-                                                                "has a client-certificate but no"
-                                                                        + " client-key"))));
+                        .map(pem -> new IssuedCertificate(pem, clientKey()));
         return token.isEmpty()
                         && certificate.isEmpty()
                         && user.text("username").isEmpty()
                         && user.fields().hasNonNull("exec")
                 ? plugin.credential()
                 : new Credential(token, certificate);
+    }
+
+    private String clientKey() {
+        return user.dataOrFile("client-key")
+                .orElseThrow(() -> user.problem("has a client-certificate but no client-key"));
     }
 
     /** Prefers the file, and falls back on the inline token if the file is unreadable. */
@@ -104,8 +100,11 @@ final class UserCredentials implements Interceptor {
                 });
         ObjectFields.strings(user.fields().path("as-groups"))
                 .forEach(group -> headers.add("impersonate-group", group));
-        extras().forEach((key, values) ->
-                headers.add("impersonate-extra-" + URLEncoder.encode(key, UTF_8), values));
+        for (var extra : user.fields().path("as-user-extra").properties()) {
+            headers.add(
+                    "impersonate-extra-" + URLEncoder.encode(extra.getKey(), UTF_8),
+                    ObjectFields.strings(extra.getValue()));
+        }
         return headers;
     }
 
@@ -142,16 +141,6 @@ final class UserCredentials implements Interceptor {
             invalidate();
         }
         return CompletableFuture.completedFuture(false);
-    }
-
-    private Map<String, List<String>> extras() {
-        return user.fields()
-                .path("as-user-extra")
-                .propertyStream()
-                .collect(
-                        Collectors.toMap(
-                                Map.Entry::getKey,
-                                entry -> ObjectFields.strings(entry.getValue())));
     }
 
     static String base64(String text) {

@@ -4,7 +4,6 @@ import dev.portolan.cli.adopt.AdoptionPlan;
 import dev.portolan.cli.adopt.NamespaceAdoption;
 import dev.portolan.cli.adopt.NamespaceSurvey;
 import dev.portolan.cli.client.ClientException;
-import dev.portolan.cli.client.ControlClient;
 import dev.portolan.cli.join.ClusterClient;
 import dev.portolan.cli.join.MemberRegistry;
 import dev.portolan.cli.report.ExplainReport;
@@ -61,11 +60,11 @@ public final class AdoptCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Namespace namespace = namespace();
-        try (var control = new ControlClient(server.kubeconfig())) {
+        try (var control = server.connect()) {
             var registry = new MemberRegistry(control);
             MemberCluster member = registry.require(from);
             try (ClusterClient cluster = open(registry, member)) {
-                AdoptionPlan plan = NamespaceSurvey.run(control, cluster, member, namespace);
+                AdoptionPlan plan = new NamespaceSurvey(control, cluster, member, namespace).run();
                 var adoption =
                         new NamespaceAdoption(
                                 control,
@@ -78,7 +77,7 @@ public final class AdoptCommand implements Callable<Integer> {
                     change.beginSteps("run the same command again");
                     if (adoption.createNamespace()) {
                         // The control cluster can check templates only in a namespace that exists.
-                        plan = NamespaceSurvey.run(control, cluster, member, namespace);
+                        plan = new NamespaceSurvey(control, cluster, member, namespace).run();
                     }
                     adoption.run(plan);
                 }

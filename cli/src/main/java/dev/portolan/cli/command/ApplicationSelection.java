@@ -1,7 +1,7 @@
 package dev.portolan.cli.command;
 
 import dev.portolan.cli.client.ClientException;
-import dev.portolan.cli.client.UserKubeconfig;
+import dev.portolan.cli.client.ControlClient;
 import dev.portolan.cli.recovery.RecoveryClient;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Namespace;
@@ -35,18 +35,12 @@ final class ApplicationSelection {
     private @Nullable ClusterName from;
 
     /** Returns the selected applications; all of them if neither a name nor a member is given. */
-    List<ProtectedApplication> find(RecoveryClient client, UserKubeconfig config) {
+    List<ProtectedApplication> find(ControlClient control) {
+        var client = new RecoveryClient(control);
         List<ProtectedApplication> found =
                 name.isEmpty()
-                        ? client.applications(
-                                namespace.isEmpty() ? Namespace.NONE : Namespace.of(namespace))
-                        : List.of(
-                                client.application(
-                                        Namespace.of(
-                                                namespace.isEmpty()
-                                                        ? config.namespace()
-                                                        : namespace),
-                                        name));
+                        ? client.applications(Namespace.of(namespace))
+                        : List.of(client.application(control.namespaceOrDefault(namespace), name));
         return found.stream()
                 .filter(application ->
                         from == null || application.status().primary().equals(Optional.of(from)))
@@ -54,12 +48,12 @@ final class ApplicationSelection {
     }
 
     /** Like {@link #find}, but requires a name or a member, and at least one match. */
-    List<ProtectedApplication> require(RecoveryClient client, UserKubeconfig config) {
+    List<ProtectedApplication> require(ControlClient control) {
         if (name.isEmpty() && from == null) {
             throw new ClientException(
                     "name an application, or select all on a member with --from MEMBER");
         }
-        List<ProtectedApplication> found = find(client, config);
+        List<ProtectedApplication> found = find(control);
         if (found.isEmpty()) {
             throw new ClientException(
                     from

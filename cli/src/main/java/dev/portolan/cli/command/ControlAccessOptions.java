@@ -1,6 +1,10 @@
 package dev.portolan.cli.command;
 
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.client.GrpcCaller;
 import dev.portolan.cli.client.UserKubeconfig;
+
+import io.vertx.grpc.common.ServiceMethod;
 
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
@@ -44,6 +48,18 @@ public final class ControlAccessOptions {
     public UserKubeconfig kubeconfig() {
         Thread.ofPlatform().daemon().name("tls-warm-up").start(ControlAccessOptions::warmUpTls);
         return UserKubeconfig.find(kubeconfig, context, System.getenv());
+    }
+
+    /** Opens a client for the Kubernetes API, which the caller closes. */
+    public ControlClient connect() {
+        return new ControlClient(kubeconfig());
+    }
+
+    /** Makes one gRPC call, on a connection of its own. */
+    <Q, A> A call(ServiceMethod<A, Q> method, Q request) throws InterruptedException {
+        try (var grpc = new GrpcCaller(kubeconfig(), grpcPort)) {
+            return grpc.call(method, request);
+        }
     }
 
     /**

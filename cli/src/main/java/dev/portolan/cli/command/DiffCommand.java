@@ -84,12 +84,8 @@ public final class DiffCommand implements Callable<Integer> {
                                         UTF_8),
                                 URLEncoder.encode(fieldManager, UTF_8));
         try (var client = new ControlClient(config)) {
-            FleetDiff diff =
-                    ControlClient.require(
-                                    client.send("POST", path, "application/json", body.toString()),
-                                    "diff")
-                            .body()
-                            .read(FleetDiff.class);
+            ControlClient.Answer answer = client.send("POST", path, Document.wrap(body));
+            FleetDiff diff = ControlClient.require(answer, "diff").body().read(FleetDiff.class);
             output.print(diff, DiffReport.format(diff));
             return (diff.hasChanges() ? ExitCode.FAILURE : ExitCode.SUCCESS).value();
         }

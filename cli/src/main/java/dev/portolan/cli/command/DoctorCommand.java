@@ -1,7 +1,6 @@
 package dev.portolan.cli.command;
 
 import dev.portolan.cli.client.ClientException;
-import dev.portolan.cli.client.ControlClient;
 import dev.portolan.cli.join.ClusterClient;
 import dev.portolan.cli.join.DoctorFinding;
 import dev.portolan.cli.join.MemberDoctor;
@@ -51,7 +50,7 @@ public final class DoctorCommand implements Callable<Integer> {
                             + " --member-kubeconfig FILE");
         }
         Map<String, List<DoctorFinding>> findings = new TreeMap<>();
-        try (var control = new ControlClient(server.kubeconfig());
+        try (var control = server.connect();
                 ClusterClient admin = name.flatMap(access::open).orElse(null)) {
             var registry = new MemberRegistry(control);
             var doctor = new MemberDoctor(registry);

@@ -2,7 +2,6 @@ package dev.portolan.cli.command;
 
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.client.ControlClient;
-import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.cli.recovery.ProtectionReport;
 import dev.portolan.cli.recovery.RecoveryClient;
 import dev.portolan.cli.recovery.RecoveryPlan;
@@ -55,6 +54,17 @@ public final class DrCommand {
                                 + " newest copy; for a failback, the preferred member or else the"
                                 + " previous primary).")
         private @Nullable ClusterName member;
+
+        RecoveryPlan plan(
+                RecoveryOperation.Type type,
+                ApplicationSelection selection,
+                ControlClient control) {
+            return RecoveryPlan.of(
+                    type,
+                    selection.require(control),
+                    Optional.ofNullable(member),
+                    new RecoveryClient(control).readyMembers());
+        }
     }
 
     /** The options of the commands that move a primary. */
@@ -63,10 +73,7 @@ public final class DrCommand {
         @Mixin private TargetOption target = new TargetOption();
         @Mixin private ChangeTracker change = new ChangeTracker();
 
-        @Option(
-                names = {"-y", "--yes"},
-                description = "Proceeds without asking.")
-        private boolean yes;
+        @Mixin private Confirmation confirmation;
 
         @Option(
                 names = "--timeout",
@@ -86,9 +93,8 @@ public final class DrCommand {
                     "Shows each application's primary, the age of its copies, and its last"
                             + " recovery.")
     void status(@Mixin ApplicationSelection selection) {
-        UserKubeconfig config = server.kubeconfig();
-        try (ControlClient control = new ControlClient(config)) {
-            var report = new ProtectionReport(selection.find(new RecoveryClient(control), config));
+        try (ControlClient control = server.connect()) {
+            var report = new ProtectionReport(selection.find(control));
             output.print(report, report.text(Instant.now()));
         }
     }
@@ -107,15 +113,8 @@ public final class DrCommand {
                             defaultValue = "failover",
                             description = "The move to plan (default: failover).")
                     RecoveryOperation.Type type) {
-        UserKubeconfig config = server.kubeconfig();
-        try (ControlClient control = new ControlClient(config)) {
-            var client = new RecoveryClient(control);
-            RecoveryPlan plan =
-                    RecoveryPlan.of(
-                            type,
-                            selection.require(client, config),
-                            Optional.ofNullable(target.member),
-                            client.readyMembers());
+        try (ControlClient control = server.connect()) {
+            RecoveryPlan plan = target.plan(type, selection, control);
             output.print(plan, plan.report(Instant.now()));
             return plan.hasProblems() ? 1 : 0;
         }
@@ -204,16 +203,12 @@ public final class DrCommand {
                             paramLabel = "EPOCH",
                             description = "Deletes only the writes of this epoch (default: all).")
                     Optional<Long> epoch,
-            @Option(
-                            names = {"-y", "--yes"},
-                            description = "Proceeds without asking.")
-                    boolean yes)
+            @Mixin Confirmation confirmation)
             throws IOException {
-        UserKubeconfig config = server.kubeconfig();
-        try (ControlClient control = new ControlClient(config)) {
+        try (ControlClient control = server.connect()) {
             var client = new RecoveryClient(control);
             Map<ProtectedApplication, List<Divergence.Id>> discards = new LinkedHashMap<>();
-            for (ProtectedApplication application : selection.require(client, config)) {
+            for (ProtectedApplication application : selection.require(control)) {
                 for (Divergence.Located kept : application.status().divergences()) {
                     // An earlier request stays in the spec until its member has carried it out.
                     if (epoch.map(chosen -> chosen == kept.epoch().value()).orElse(true)
@@ -231,9 +226,7 @@ public final class DrCommand {
                 throw new ClientException(
                         "no such unreplicated writes are kept; see `portolan dr status`");
             }
-            if (!yes) {
-                confirm();
-            }
+            confirmation.require(output);
             change.beginSteps(
                     "run `portolan dr status`, which lists the writes until a member has deleted"
                             + " them");
@@ -256,7 +249,7 @@ public final class DrCommand {
                             paramLabel = "NAMESPACE",
                             description = "The applications' former namespace (default: all).")
                     Optional<String> namespace) {
-        try (ControlClient control = new ControlClient(server.kubeconfig())) {
+        try (ControlClient control = server.connect()) {
             var report =
                     new RetainedReport(
                             new RecoveryClient(control)
@@ -291,12 +284,9 @@ public final class DrCommand {
                                     "The time to wait for the nodes (default: ${DEFAULT-VALUE}). An"
                                             + " unreachable one deletes its copy when it returns.")
                     int timeoutSeconds,
-            @Option(
-                            names = {"-y", "--yes"},
-                            description = "Proceeds without asking.")
-                    boolean yes)
+            @Mixin Confirmation confirmation)
             throws IOException, InterruptedException {
-        try (ControlClient control = new ControlClient(server.kubeconfig())) {
+        try (ControlClient control = server.connect()) {
             var client = new RecoveryClient(control);
             Namespace namespace = Namespace.of(namespaceName);
             List<RetainedCopy> copies =
@@ -313,9 +303,7 @@ public final class DrCommand {
             }
             output.progress(
                     "These snapshots are deleted for good:\n" + new RetainedReport(copies).text());
-            if (!yes) {
-                confirm();
-            }
+            confirmation.require(output);
             change.beginSteps(
                     "run `portolan dr retained`, which lists a copy until its node has deleted it");
             copies.forEach(client::purge);
@@ -336,16 +324,9 @@ public final class DrCommand {
             Optional<ClusterName> attestStopped,
             Optional<DrillOptions> drill)
             throws InterruptedException, IOException {
-        UserKubeconfig config = server.kubeconfig();
-
-        try (ControlClient control = new ControlClient(config)) {
+        try (ControlClient control = server.connect()) {
             var client = new RecoveryClient(control);
-            RecoveryPlan plan =
-                    RecoveryPlan.of(
-                            type,
-                            options.selection.require(client, config),
-                            Optional.ofNullable(options.target.member),
-                            client.readyMembers());
+            RecoveryPlan plan = options.target.plan(type, options.selection, control);
             output.progress(plan.report(Instant.now()));
             if (plan.movesNothing()) {
                 throw new ClientException(
@@ -358,9 +339,7 @@ public final class DrCommand {
                             "You attest that these applications have stopped on "
                                     + member
                                     + " and cannot restart there. Portolan does not check this."));
-            if (!options.yes) {
-                confirm();
-            }
+            options.confirmation.require(output);
             options.change.beginSteps("run `kubectl get recoveryoperations -A`");
             List<RecoveryRun.Outcome> outcomes =
                     new RecoveryRun(
@@ -390,25 +369,36 @@ public final class DrCommand {
                 : ExitCode.FAILURE;
     }
 
-    void confirm() throws IOException {
-        PrintWriter prompt = output.progressWriter();
-        prompt.print("Proceed? [y/N] ");
-        prompt.flush();
-        String answer =
-                new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
-                        .readLine();
-        if (answer == null || !answer.strip().matches("(?i)y|yes")) {
-            throw new ClientException(
-                    "not confirmed, so nothing was changed; in a script, pass --yes");
-        }
-    }
-
     OutputOptions output() {
         return output;
     }
 
-    /** Returns the control cluster's kubeconfig, for subcommands in other classes. */
-    UserKubeconfig kubeconfig() {
-        return server.kubeconfig();
+    /** Connects to the control cluster that the options of {@code portolan dr} select. */
+    ControlClient connect() {
+        return server.connect();
+    }
+
+    /** The {@code --yes} option of the commands that ask before they act. */
+    static final class Confirmation {
+        @Option(
+                names = {"-y", "--yes"},
+                description = "Proceeds without asking.")
+        private boolean yes;
+
+        void require(OutputOptions output) throws IOException {
+            if (yes) {
+                return;
+            }
+            PrintWriter prompt = output.progressWriter();
+            prompt.print("Proceed? [y/N] ");
+            prompt.flush();
+            String answer =
+                    new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
+                            .readLine();
+            if (answer == null || !answer.strip().matches("(?i)y|yes")) {
+                throw new ClientException(
+                        "not confirmed, so nothing was changed; in a script, pass --yes");
+            }
+        }
     }
 }

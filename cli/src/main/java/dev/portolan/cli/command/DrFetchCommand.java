@@ -2,10 +2,8 @@ package dev.portolan.cli.command;
 
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.client.ControlClient;
-import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.cli.recovery.DivergenceFetcher;
 import dev.portolan.cli.recovery.ProtectionReport;
-import dev.portolan.cli.recovery.RecoveryClient;
 import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.ProtectedApplication;
 
@@ -63,10 +61,9 @@ final class DrFetchCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        UserKubeconfig config = dr.kubeconfig();
         List<ProtectedApplication> applications;
-        try (ControlClient control = new ControlClient(config)) {
-            applications = selection.require(new RecoveryClient(control), config);
+        try (ControlClient control = dr.connect()) {
+            applications = selection.require(control);
         }
         List<String> kubectl =
                 new ArrayList<>(List.of("kubectl", "--kubeconfig=" + memberKubeconfig));

@@ -2,7 +2,6 @@ package dev.portolan.cli.command;
 
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.client.ControlClient;
-import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.cli.recovery.RecoveryClient;
 import dev.portolan.cli.recovery.RecoveryRun;
 import dev.portolan.cli.recovery.RestorePlan;
@@ -54,10 +53,7 @@ final class DrRestoreCommand implements Callable<Integer> {
                         + " namespace. It may have had the same name. See `portolan dr retained`.")
     private @Nullable String retainedFrom;
 
-    @Option(
-            names = {"-y", "--yes"},
-            description = "Proceeds without asking.")
-    private boolean yes;
+    @Mixin private DrCommand.Confirmation confirmation;
 
     @Option(
             names = "--timeout",
@@ -97,11 +93,10 @@ final class DrRestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        UserKubeconfig config = dr.kubeconfig();
         OutputOptions output = dr.output();
-        try (ControlClient control = new ControlClient(config)) {
+        try (ControlClient control = dr.connect()) {
             var client = new RecoveryClient(control);
-            List<ProtectedApplication> selected = selection.require(client, config);
+            List<ProtectedApplication> selected = selection.require(control);
             if (selected.size() > 1) {
                 throw new ClientException("a restore applies to one application; name it");
             }
@@ -124,9 +119,7 @@ final class DrRestoreCommand implements Callable<Integer> {
                                     Optional.empty(),
                                     Optional.ofNullable(retainedFrom)));
             output.progress(plan.report(Instant.now()));
-            if (!yes) {
-                dr.confirm();
-            }
+            confirmation.require(output);
             change.begin(RecoveryRun.howToCheck(plan.application().namespace()));
             RecoveryRun.Outcome outcome =
                     new RecoveryRun(

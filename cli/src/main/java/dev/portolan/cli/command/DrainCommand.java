@@ -1,8 +1,9 @@
 package dev.portolan.cli.command;
 
 import dev.portolan.api.grpc.v1.DrainRequest;
+import dev.portolan.api.grpc.v1.PlacementServiceGrpcClient;
 import dev.portolan.cli.client.ControlClient;
-import dev.portolan.cli.client.PlacementClient;
+import dev.portolan.cli.client.GrpcCaller;
 import dev.portolan.cli.client.UserKubeconfig;
 
 import picocli.CommandLine.Command;
@@ -53,10 +54,11 @@ public final class DrainCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         UserKubeconfig config = server.kubeconfig();
         String check = "run `portolan status`, which marks a drained member as Drained";
-        try (PlacementClient placementClient = new PlacementClient(config, server.grpcPort())) {
+        try (GrpcCaller grpc = new GrpcCaller(config, server.grpcPort())) {
             change.begin(check);
             var _ =
-                    placementClient.drain(
+                    grpc.call(
+                            PlacementServiceGrpcClient.Drain,
                             DrainRequest.newBuilder().setCluster(cluster).setUndo(undo).build());
             if (undo) {
                 output.print(
@@ -66,7 +68,7 @@ public final class DrainCommand implements Callable<Integer> {
             change.beginSteps(check);
             try (ControlClient control = new ControlClient(config)) {
                 var waiter = new DrainWaiter(cluster, timeoutSeconds);
-                ExitCode result = waiter.await(control, placementClient, output.progressWriter());
+                ExitCode result = waiter.await(control, grpc, output.progressWriter());
                 output.print(
                         new Result(cluster, false, waiter.remaining()),
                         "to make it schedulable again, run `portolan drain --undo "

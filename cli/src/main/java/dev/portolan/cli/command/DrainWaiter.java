@@ -2,7 +2,7 @@ package dev.portolan.cli.command;
 
 import dev.portolan.cli.client.ConditionPoller;
 import dev.portolan.cli.client.ControlClient;
-import dev.portolan.cli.client.PlacementClient;
+import dev.portolan.cli.client.GrpcCaller;
 import dev.portolan.cli.report.DecisionDetails;
 import dev.portolan.cli.report.ExplainReport;
 import dev.portolan.model.placement.Placement;
@@ -39,12 +39,10 @@ final class DrainWaiter {
      * Waits and prints progress. The result is FAILURE if no remaining workload can move, and
      * UNFINISHED after the timeout.
      */
-    ExitCode await(ControlClient control, PlacementClient placementClient, PrintWriter out)
+    ExitCode await(ControlClient control, GrpcCaller grpc, PrintWriter out)
             throws InterruptedException {
         Optional<String> end =
-                POLLER.await(
-                        Duration.ofSeconds(timeoutSeconds),
-                        () -> poll(control, placementClient, out));
+                POLLER.await(Duration.ofSeconds(timeoutSeconds), () -> poll(control, grpc, out));
         out.println(end.orElseGet(this::timeoutMessage));
         out.flush();
         return end.isEmpty()
@@ -64,8 +62,7 @@ final class DrainWaiter {
     }
 
     /** Returns the final message, or empty while workloads can still move. */
-    private Optional<String> poll(
-            ControlClient control, PlacementClient placementClient, PrintWriter out)
+    private Optional<String> poll(ControlClient control, GrpcCaller grpc, PrintWriter out)
             throws InterruptedException {
         int previousCount = remaining.size();
         remaining = remainingPlacements(control);
@@ -77,7 +74,7 @@ final class DrainWaiter {
             out.flush();
             return Optional.empty();
         }
-        List<List<String>> blocked = blockedRows(placementClient);
+        List<List<String>> blocked = blockedRows(grpc);
         return blocked.size() == remaining.size()
                 ? Optional.of("these workloads cannot leave " + cluster + ":\n" + table(blocked))
                 : Optional.empty();
@@ -99,11 +96,10 @@ final class DrainWaiter {
     }
 
     /** Returns a row for each placement that a new decision would leave on the cluster. */
-    private List<List<String>> blockedRows(PlacementClient placementClient)
-            throws InterruptedException {
+    private List<List<String>> blockedRows(GrpcCaller grpc) throws InterruptedException {
         List<List<String>> rows = new ArrayList<>();
         for (Placement placement : remaining) {
-            DecisionDetails decision = DecisionDetails.dryRun(placementClient, placement);
+            DecisionDetails decision = DecisionDetails.dryRun(grpc, placement);
             if (decision.clusters().stream()
                     .anyMatch(share -> share.cluster().value().equals(cluster))) {
                 rows.add(row(placement, blockingReason(decision)));

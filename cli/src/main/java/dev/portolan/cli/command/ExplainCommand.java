@@ -2,7 +2,7 @@ package dev.portolan.cli.command;
 
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.client.ControlClient;
-import dev.portolan.cli.client.PlacementClient;
+import dev.portolan.cli.client.GrpcCaller;
 import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.cli.report.DecisionDetails;
 import dev.portolan.cli.report.ExplainReport;
@@ -67,7 +67,7 @@ public final class ExplainCommand implements Callable<Integer> {
         UserKubeconfig config = server.kubeconfig();
         try (ControlClient client = new ControlClient(config)) {
             Placement placement =
-                    findPlacement(client, workload.namespace(config), kind, workload.name());
+                    findPlacement(client, workload.namespace(client), kind, workload.name());
             Explanation found = explain(config, placement);
             output.print(
                     found,
@@ -80,18 +80,13 @@ public final class ExplainCommand implements Callable<Integer> {
             ControlClient client, Namespace workloadNamespace, String kind, String name) {
         String placementName = name + "-" + kind.toLowerCase(Locale.ROOT);
         if (revision == 0) {
-            return client.find(
-                            ControlClient.path(
-                                    ResourceType.PLACEMENTS,
-                                    "v1alpha1",
-                                    workloadNamespace,
-                                    placementName))
+            return client.find(ResourceType.PLACEMENTS, workloadNamespace, placementName)
                     .map(Placement::read)
                     .orElseThrow(
                             () -> new ClientException(notFoundMessage(client, workloadNamespace)));
         }
         String pathAtRevision =
-                ControlClient.path(ResourceType.PLACEMENTS, "v1alpha1", workloadNamespace, "")
+                ControlClient.path(ResourceType.PLACEMENTS, workloadNamespace, "")
                         + "?resourceVersionMatch=Exact&resourceVersion="
                         + revision;
         return client.list(pathAtRevision).stream()
@@ -108,7 +103,7 @@ public final class ExplainCommand implements Callable<Integer> {
      */
     private Explanation explain(UserKubeconfig config, Placement placement)
             throws InterruptedException {
-        try (PlacementClient client = new PlacementClient(config, server.grpcPort())) {
+        try (GrpcCaller client = new GrpcCaller(config, server.grpcPort())) {
             Optional<DecisionDetails> original =
                     DecisionDetails.fetchOriginal(client, placement, new Revision(revision));
             if (original.isEmpty()) {

@@ -75,27 +75,17 @@ record FederationStatus(
                                                 placement.status().conditions())
                                         .limit(1))
                         .toList();
-        Stream<String> memberProblems =
-                members.stream()
-                        .flatMap(member ->
-                                failedConditions(
-                                        member.name().value(),
-                                        member.status().conditions().stream()
-                                                .filter(condition ->
-                                                        member.isReady()
-                                                                || !condition
-                                                                        .type()
-                                                                        .equals(
-                                                                                MemberCluster
-                                                                                        .AGENT_READY))
-                                                .toList()));
+
         return new FederationStatus(
                 control,
                 members.stream().map(member -> row(member, placements)).toList(),
                 placements.size(),
                 placements.size() - unhealthy.size(),
                 importedServices,
-                Stream.concat(memberProblems, unhealthy.stream()).toList());
+                Stream.concat(
+                                members.stream().flatMap(FederationStatus::problems),
+                                unhealthy.stream())
+                        .toList());
     }
 
     String text() {
@@ -128,6 +118,14 @@ record FederationStatus(
                             .formatted(problems.size() - MAX_PROBLEMS_SHOWN));
         }
         return text.toString();
+    }
+
+    private static Stream<String> problems(MemberCluster member) {
+        List<Condition> conditions = new ArrayList<>(member.status().conditions());
+        if (!member.isReady()) {
+            conditions.removeIf(condition -> condition.type().equals(MemberCluster.AGENT_READY));
+        }
+        return failedConditions(member.name().value(), conditions);
     }
 
     private static Stream<String> failedConditions(String subject, List<Condition> conditions) {

@@ -1,7 +1,6 @@
 package dev.portolan.cli.command;
 
 import dev.portolan.cli.client.ClientException;
-import dev.portolan.cli.client.ControlClient;
 import dev.portolan.cli.join.ManifestYaml;
 import dev.portolan.cli.join.MemberRegistry;
 import dev.portolan.members.pull.JoinToken;
@@ -46,7 +45,7 @@ public final class JoinTokenCommand implements Callable<Integer> {
         if (ttlSeconds < 1) {
             throw new ClientException("--ttl must be at least 1 second");
         }
-        try (var control = new ControlClient(server.kubeconfig())) {
+        try (var control = server.connect()) {
             var registry = new MemberRegistry(control);
             MemberCluster.Spec member = registry.require(name).spec();
             var secret =

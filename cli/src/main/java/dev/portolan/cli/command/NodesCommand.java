@@ -7,17 +7,12 @@ import dev.portolan.api.grpc.v1.NodeServiceGrpcClient;
 import dev.portolan.api.grpc.v1.RemoveNodeRequest;
 import dev.portolan.api.grpc.v1.TransferLeadershipRequest;
 import dev.portolan.cli.client.ClientException;
-import dev.portolan.cli.client.GrpcCaller;
-import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.model.net.HostPort;
-
-import io.vertx.grpc.common.ServiceMethod;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
 
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -28,12 +23,7 @@ import java.util.concurrent.Callable;
  */
 @Command(
         name = "nodes",
-        description = "Lists, adds and removes control nodes, and transfers leadership.",
-        subcommands = {
-            NodesCommand.Add.class,
-            NodesCommand.Remove.class,
-            NodesCommand.Transfer.class
-        })
+        description = "Lists, adds and removes control nodes, and transfers leadership.")
 public final class NodesCommand implements Callable<Integer> {
     private static final String CHECK = "run `portolan nodes`";
 
@@ -43,16 +33,9 @@ public final class NodesCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         ListNodesResponse nodes =
-                callServer(NodeServiceGrpcClient.ListNodes, ListNodesRequest.getDefaultInstance());
+                server.call(NodeServiceGrpcClient.ListNodes, ListNodesRequest.getDefaultInstance());
         output.print(NodesReport.json(nodes), NodesReport.table(nodes));
         return 0;
-    }
-
-    private <Q, A> A callServer(ServiceMethod<A, Q> method, Q request) throws InterruptedException {
-        UserKubeconfig config = server.kubeconfig();
-        try (GrpcCaller caller = new GrpcCaller(config, server.grpcPort())) {
-            return caller.call(method, request);
-        }
     }
 
     /** {@code portolan nodes add b=10.0.0.2:7443}. */
@@ -61,47 +44,33 @@ public final class NodesCommand implements Callable<Integer> {
             description =
                     "Adds a node that was started with --join. It becomes a voter once it has"
                             + " caught up.")
-    static final class Add implements Callable<Integer> {
-        @ParentCommand private NodesCommand nodes;
-        @Mixin private ChangeTracker change;
-
-        @Parameters(
-                paramLabel = "NAME=HOST:PORT",
-                description = "The node's name and the Raft address at which its peers reach it.")
-        private String node;
-
-        @Override
-        public Integer call() throws InterruptedException {
-            int separator = node.indexOf('=');
-            if (separator < 1) {
-                throw new ClientException(
-                        "\"" + node + "\" is not NAME=HOST:PORT, for example b=10.0.0.2:7443");
-            }
-            String name = node.substring(0, separator);
-            HostPort address = parseAddress(node.substring(separator + 1));
-            change.begin(CHECK);
-            nodes.callServer(
-                    NodeServiceGrpcClient.AddNode,
-                    AddNodeRequest.newBuilder()
-                            .setName(name)
-                            .setHost(address.host())
-                            .setPort(address.port())
-                            .build());
-            nodes.output.print(
-                    Map.of("added", name, "address", address.toString()),
-                    "added node "
-                            + name
-                            + "; it becomes a voter once it is running and has caught up");
-            return 0;
+    void add(
+            @Mixin ChangeTracker change,
+            @Parameters(
+                            paramLabel = "NAME=HOST:PORT",
+                            description =
+                                    "The node's name and the Raft address at which its peers reach"
+                                            + " it.")
+                    String node)
+            throws InterruptedException {
+        int separator = node.indexOf('=');
+        if (separator < 1) {
+            throw new ClientException(
+                    "\"" + node + "\" is not NAME=HOST:PORT, for example b=10.0.0.2:7443");
         }
-
-        private static HostPort parseAddress(String text) {
-            try {
-                return HostPort.parse(text);
-            } catch (IllegalArgumentException e) {
-                throw new ClientException(String.valueOf(e.getMessage()));
-            }
-        }
+        String name = node.substring(0, separator);
+        HostPort address = parseAddress(node.substring(separator + 1));
+        change.begin(CHECK);
+        server.call(
+                NodeServiceGrpcClient.AddNode,
+                AddNodeRequest.newBuilder()
+                        .setName(name)
+                        .setHost(address.host())
+                        .setPort(address.port())
+                        .build());
+        output.print(
+                Map.of("added", name, "address", address.toString()),
+                "added node " + name + "; it becomes a voter once it is running and has caught up");
     }
 
     /** {@code portolan nodes remove b}. */
@@ -110,61 +79,58 @@ public final class NodesCommand implements Callable<Integer> {
             description =
                     "Removes a node permanently. To rejoin, it needs an empty data directory and"
                             + " must be added again.")
-    static final class Remove implements Callable<Integer> {
-        @ParentCommand private NodesCommand nodes;
-        @Mixin private ChangeTracker change;
-
-        @Parameters(paramLabel = "NAME", description = "The node to remove.")
-        private String node;
-
-        @Option(
-                names = "--force",
-                description =
-                        "Removes the node even if writes then block until the remaining nodes catch"
-                                + " up.")
-        private boolean force;
-
-        @Override
-        public Integer call() throws InterruptedException {
-            change.begin(
-                    CHECK
-                            + ". A node stops when it is removed, so if your kubeconfig points to "
-                            + node
-                            + ", ask another node");
-            nodes.callServer(
-                    NodeServiceGrpcClient.RemoveNode,
-                    RemoveNodeRequest.newBuilder().setName(node).setForce(force).build());
-            nodes.output.print(
-                    Map.of("removed", node),
-                    "removed node " + node + "; stop it and empty its data directory");
-            return 0;
-        }
+    void remove(
+            @Mixin ChangeTracker change,
+            @Parameters(paramLabel = "NAME", description = "The node to remove.") String node,
+            @Option(
+                            names = "--force",
+                            description =
+                                    "Removes the node even if writes then block until the remaining"
+                                            + " nodes catch up.")
+                    boolean force)
+            throws InterruptedException {
+        change.begin(
+                CHECK
+                        + ". A node stops when it is removed, so if your kubeconfig points to "
+                        + node
+                        + ", ask another node");
+        server.call(
+                NodeServiceGrpcClient.RemoveNode,
+                RemoveNodeRequest.newBuilder().setName(node).setForce(force).build());
+        output.print(
+                Map.of("removed", node),
+                "removed node " + node + "; stop it and empty its data directory");
     }
 
     /** {@code portolan nodes transfer b}. */
     @Command(
             name = "transfer",
             description = "Transfers leadership to another node, for example before maintenance.")
-    static final class Transfer implements Callable<Integer> {
-        @ParentCommand private NodesCommand nodes;
-        @Mixin private ChangeTracker change;
+    void transfer(
+            @Mixin ChangeTracker change,
+            @Parameters(
+                            paramLabel = "NAME",
+                            defaultValue = "",
+                            arity = "0..1",
+                            description =
+                                    "The new leader (default: the node with the most up-to-date"
+                                            + " log).")
+                    String node)
+            throws InterruptedException {
+        change.begin(CHECK);
+        String leader =
+                server.call(
+                                NodeServiceGrpcClient.TransferLeadership,
+                                TransferLeadershipRequest.newBuilder().setTo(node).build())
+                        .getLeader();
+        output.print(Map.of("leader", leader), leader + " is the leader");
+    }
 
-        @Parameters(
-                paramLabel = "NAME",
-                arity = "0..1",
-                description = "The new leader (default: the node with the most up-to-date log).")
-        private String node = "";
-
-        @Override
-        public Integer call() throws InterruptedException {
-            change.begin(CHECK);
-            String leader =
-                    nodes.callServer(
-                                    NodeServiceGrpcClient.TransferLeadership,
-                                    TransferLeadershipRequest.newBuilder().setTo(node).build())
-                            .getLeader();
-            nodes.output.print(Map.of("leader", leader), leader + " is the leader");
-            return 0;
+    private static HostPort parseAddress(String text) {
+        try {
+            return HostPort.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new ClientException(String.valueOf(e.getMessage()));
         }
     }
 }

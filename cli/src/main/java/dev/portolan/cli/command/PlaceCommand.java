@@ -2,9 +2,8 @@ package dev.portolan.cli.command;
 
 import dev.portolan.api.grpc.v1.PlaceRequest;
 import dev.portolan.api.grpc.v1.PlacementDecision;
+import dev.portolan.api.grpc.v1.PlacementServiceGrpcClient;
 import dev.portolan.cli.client.InputFile;
-import dev.portolan.cli.client.PlacementClient;
-import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.cli.report.DecisionDetails;
 import dev.portolan.cli.report.ExplainReport;
 
@@ -14,7 +13,6 @@ import picocli.CommandLine.Option;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.concurrent.Callable;
 
 /**
@@ -50,24 +48,19 @@ public final class PlaceCommand implements Callable<Integer> {
                         .setDryRun(dryRun)
                         .setAllVerdicts(true)
                         .build();
-        UserKubeconfig config = server.kubeconfig();
-        try (PlacementClient client = new PlacementClient(config, server.grpcPort())) {
-            if (!dryRun) {
-                change.begin("run `kubectl get -f " + file + "`");
-            }
-            print(client.place(request).getDecision());
+
+        if (!dryRun) {
+            change.begin("run `kubectl get -f " + file + "`");
         }
+        print(server.call(PlacementServiceGrpcClient.Place, request).getDecision());
         return 0;
     }
 
     private void print(PlacementDecision decision) throws IOException {
         DecisionDetails details = DecisionDetails.of(decision);
         String title =
-                "%s/%s %s"
-                        .formatted(
-                                decision.getWorkload().getKind().toLowerCase(Locale.ROOT),
-                                decision.getWorkload().getName(),
-                                dryRun ? "would be placed on" : "is placed on");
+                ExplainReport.formatWorkload(decision.getWorkload())
+                        + (dryRun ? " would be placed on" : " is placed on");
         output.print(
                 ProtoJson.of(decision),
                 ExplainReport.header(

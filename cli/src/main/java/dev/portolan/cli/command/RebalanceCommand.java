@@ -1,10 +1,9 @@
 package dev.portolan.cli.command;
 
+import dev.portolan.api.grpc.v1.PlacementServiceGrpcClient;
 import dev.portolan.api.grpc.v1.ProposedMove;
 import dev.portolan.api.grpc.v1.RebalanceRequest;
 import dev.portolan.api.grpc.v1.RebalanceResponse;
-import dev.portolan.cli.client.PlacementClient;
-import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.cli.report.ExplainReport;
 
 import picocli.CommandLine.Command;
@@ -49,22 +48,21 @@ public final class RebalanceCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        UserKubeconfig config = server.kubeconfig();
-        try (PlacementClient client = new PlacementClient(config, server.grpcPort())) {
-            if (!dryRun) {
-                change.begin("run `kubectl get rebalances`");
-            }
-            RebalanceResponse response =
-                    client.rebalance(
-                            RebalanceRequest.newBuilder()
-                                    .setDryRun(dryRun)
-                                    .setReplicas(replicas)
-                                    .setWaves(waves)
-                                    .build());
-            output.print(
-                    ProtoJson.of(response),
-                    dryRun ? report(response) : startedMessage(response.getName()));
+
+        if (!dryRun) {
+            change.begin("run `kubectl get rebalances`");
         }
+        RebalanceResponse response =
+                server.call(
+                        PlacementServiceGrpcClient.Rebalance,
+                        RebalanceRequest.newBuilder()
+                                .setDryRun(dryRun)
+                                .setReplicas(replicas)
+                                .setWaves(waves)
+                                .build());
+        output.print(
+                ProtoJson.of(response),
+                dryRun ? report(response) : startedMessage(response.getName()));
         return 0;
     }
 
@@ -105,9 +103,7 @@ public final class RebalanceCommand implements Callable<Integer> {
         return List.of(
                 Integer.toString(move.getWave()),
                 move.getWorkload().getNamespace(),
-                move.getWorkload().getKind().toLowerCase(Locale.ROOT)
-                        + "/"
-                        + move.getWorkload().getName(),
+                ExplainReport.formatWorkload(move.getWorkload()),
                 Integer.toString(move.getReplicas()),
                 move.getFrom().isEmpty() ? "-" : move.getFrom(),
                 move.getTo(),

@@ -3,10 +3,7 @@ package dev.portolan.cli.command;
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.client.ConditionPoller;
 import dev.portolan.cli.client.ControlClient;
-import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.cli.report.RolloutReport;
-import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.rollout.Rollout;
@@ -40,16 +37,16 @@ public final class RolloutCommand {
     static final class Target {
         @Mixin private WorkloadArgument workload;
 
-        private String path(UserKubeconfig config) {
-            Namespace in = workload.namespace(config);
+        private String path(ControlClient client) {
+            Namespace in = workload.namespace(client);
             String name =
                     new WorkloadRef("apps/v1", workload.kind(), in, workload.name())
                             .placementName();
-            return ControlClient.path(ResourceType.ROLLOUTS, "v1alpha1", in, name);
+            return ControlClient.path(ResourceType.ROLLOUTS, in, name);
         }
 
-        Rollout.Status status(ControlClient client, UserKubeconfig config) {
-            return client.find(path(config))
+        Rollout.Status status(ControlClient client) {
+            return client.find(path(client))
                     .map(Rollout::read)
                     .orElseThrow(() ->
                             new ClientException(
@@ -59,16 +56,8 @@ public final class RolloutCommand {
                     .status();
         }
 
-        void request(ControlClient client, UserKubeconfig config, String field, Object value) {
-            Document patch = Json.document(Map.of("spec", Map.of(field, value)));
-            var _ =
-                    ControlClient.require(
-                            client.send(
-                                    "PATCH",
-                                    path(config),
-                                    "application/merge-patch+json",
-                                    patch.toJson()),
-                            "the " + field + " of " + workload);
+        void request(ControlClient client, String field, Object value) {
+            client.patchSpec(path(client), field, value, "the " + field + " of " + workload);
         }
     }
 
@@ -99,14 +88,13 @@ public final class RolloutCommand {
 
         @Override
         public Integer call() throws InterruptedException {
-            UserKubeconfig config = rollout.server.kubeconfig();
-            try (ControlClient client = new ControlClient(config)) {
+            try (ControlClient client = rollout.server.connect()) {
                 boolean inTime =
                         !watch
                                 || POLLER.until(
                                         Duration.ofSeconds(timeoutSeconds),
-                                        () -> follow(target.status(client, config)));
-                Rollout.Status status = target.status(client, config);
+                                        () -> follow(target.status(client)));
+                Rollout.Status status = target.status(client);
                 rollout.output.print(status, RolloutReport.of(status));
                 if (status.phase().isFailure()) {
                     return ExitCode.FAILURE.value();
@@ -149,9 +137,8 @@ public final class RolloutCommand {
 
         @Override
         public Integer call() {
-            UserKubeconfig config = rollout.server.kubeconfig();
-            try (ControlClient client = new ControlClient(config)) {
-                Rollout.Status status = target.status(client, config);
+            try (ControlClient client = rollout.server.connect()) {
+                Rollout.Status status = target.status(client);
                 var approval =
                         new Rollout.Approval(
                                 version == Rollout.NO_VERSION ? status.targetVersion() : version,
@@ -161,7 +148,7 @@ public final class RolloutCommand {
                     throw new ClientException("there is nothing to approve: " + status.message());
                 }
                 change.begin(CHECK);
-                target.request(client, config, "approval", approval);
+                target.request(client, "approval", approval);
                 rollout.output.print(
                         Map.of("version", approval.version(), "wave", approval.wave()),
                         "approved wave " + approval.wave() + " of version " + approval.version());
@@ -179,11 +166,10 @@ public final class RolloutCommand {
 
         @Override
         public Integer call() {
-            UserKubeconfig config = rollout.server.kubeconfig();
-            try (ControlClient client = new ControlClient(config)) {
-                int failed = target.status(client, config).targetVersion();
+            try (ControlClient client = rollout.server.connect()) {
+                int failed = target.status(client).targetVersion();
                 change.begin(CHECK);
-                target.request(client, config, "retry", failed);
+                target.request(client, "retry", failed);
                 rollout.output.print(
                         Map.of("version", failed + 1),
                         "version " + failed + " starts again as version " + (failed + 1));

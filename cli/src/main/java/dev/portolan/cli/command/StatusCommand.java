@@ -9,7 +9,6 @@ import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.cli.join.MemberRegistry;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.Placement;
-import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 
@@ -34,13 +33,15 @@ public final class StatusCommand implements Callable<Integer> {
         try (var control = new ControlClient(config)) {
             List<MemberCluster> members = new MemberRegistry(control).members();
             List<Placement> placements =
-                    list(control, ResourceType.PLACEMENTS).stream().map(Placement::read).toList();
+                    control.list(ResourceType.PLACEMENTS, Namespace.NONE).stream()
+                            .map(Placement::read)
+                            .toList();
             var status =
                     FederationStatus.of(
                             controlNodes(config),
                             members,
                             placements,
-                            list(control, ResourceType.SERVICE_IMPORTS).size());
+                            control.list(ResourceType.SERVICE_IMPORTS, Namespace.NONE).size());
             output.print(status, status.text());
         }
         return 0;
@@ -59,9 +60,5 @@ public final class StatusCommand implements Callable<Integer> {
         } catch (ClientException e) {
             return "unknown: " + e.getMessage();
         }
-    }
-
-    private static List<Document> list(ControlClient control, ResourceType type) {
-        return control.list(type, Namespace.NONE);
     }
 }

@@ -1,10 +1,11 @@
 package dev.portolan.cli.command;
 
 import dev.portolan.api.grpc.v1.DrainRequest;
+import dev.portolan.api.grpc.v1.PlacementServiceGrpcClient;
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.client.ClientException.Reason;
 import dev.portolan.cli.client.ControlClient;
-import dev.portolan.cli.client.PlacementClient;
+import dev.portolan.cli.client.GrpcCaller;
 import dev.portolan.cli.join.ClusterClient;
 import dev.portolan.cli.join.MemberRegistry;
 import dev.portolan.cli.join.MemberUnjoin;
@@ -63,7 +64,7 @@ public final class UnjoinCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        try (var control = new ControlClient(server.kubeconfig());
+        try (var control = server.connect();
                 ClusterClient admin = access.open(name).orElse(null)) {
             boolean cleanedUp =
                     new MemberUnjoin(
@@ -87,13 +88,14 @@ public final class UnjoinCommand implements Callable<Integer> {
 
     private void evacuate(ControlClient control) throws InterruptedException {
 
-        try (var placementClient = new PlacementClient(server.kubeconfig(), server.grpcPort())) {
+        try (var grpc = new GrpcCaller(server.kubeconfig(), server.grpcPort())) {
             var _ =
-                    placementClient.drain(
+                    grpc.call(
+                            PlacementServiceGrpcClient.Drain,
                             DrainRequest.newBuilder().setCluster(name.value()).build());
             ExitCode drain =
                     new DrainWaiter(name.value(), timeoutSeconds)
-                            .await(control, placementClient, output.progressWriter());
+                            .await(control, grpc, output.progressWriter());
             if (drain != ExitCode.SUCCESS) {
                 throw new ClientException(
                         drain == ExitCode.UNFINISHED ? Reason.UNFINISHED : Reason.REJECTED,

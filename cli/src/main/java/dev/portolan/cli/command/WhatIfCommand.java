@@ -1,5 +1,6 @@
 package dev.portolan.cli.command;
 
+import dev.portolan.api.grpc.v1.PlacementServiceGrpcClient;
 import dev.portolan.api.grpc.v1.Scaling;
 import dev.portolan.api.grpc.v1.SupposedChange;
 import dev.portolan.api.grpc.v1.Supposition;
@@ -8,8 +9,6 @@ import dev.portolan.api.grpc.v1.WhatIfResponse;
 import dev.portolan.api.grpc.v1.WorkloadReference;
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.client.InputFile;
-import dev.portolan.cli.client.PlacementClient;
-import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.cli.report.DecisionDetails;
 import dev.portolan.cli.report.ExplainReport;
 
@@ -21,8 +20,8 @@ import picocli.CommandLine.Parameters;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * {@code portolan what-if}: shows which workloads a hypothetical change would move or leave
@@ -47,9 +46,7 @@ public final class WhatIfCommand {
                     List<String> clusters)
             throws IOException, InterruptedException {
         return simulate(
-                clusters.stream()
-                        .map(name -> Supposition.newBuilder().setLostCluster(name).build())
-                        .toList());
+                clusters.stream().map(name -> Supposition.newBuilder().setLostCluster(name)));
     }
 
     @Command(description = "Simulates draining clusters.")
@@ -61,9 +58,7 @@ public final class WhatIfCommand {
                     List<String> clusters)
             throws IOException, InterruptedException {
         return simulate(
-                clusters.stream()
-                        .map(name -> Supposition.newBuilder().setDrainedCluster(name).build())
-                        .toList());
+                clusters.stream().map(name -> Supposition.newBuilder().setDrainedCluster(name)));
     }
 
     @Command(
@@ -72,15 +67,14 @@ public final class WhatIfCommand {
                             + " status.")
     int add(@Parameters(paramLabel = "FILE", description = "The manifest.") Path file)
             throws IOException, InterruptedException {
-        return simulate(
-                List.of(Supposition.newBuilder().setAddedCluster(InputFile.read(file)).build()));
+        return simulate(Stream.of(Supposition.newBuilder().setAddedCluster(InputFile.read(file))));
     }
 
     @Command(description = "Simulates applying a workload, a policy or a quota.")
     int apply(@Parameters(paramLabel = "FILE", description = "The manifest.") Path file)
             throws IOException, InterruptedException {
         return simulate(
-                List.of(Supposition.newBuilder().setAppliedManifest(InputFile.read(file)).build()));
+                Stream.of(Supposition.newBuilder().setAppliedManifest(InputFile.read(file))));
     }
 
     @Command(description = "Simulates scaling a workload.")
@@ -104,35 +98,22 @@ public final class WhatIfCommand {
             throw new ClientException(
                     "\"" + workload + "\" is not KIND/NAME, for example Deployment/cart");
         }
-        UserKubeconfig config = server.kubeconfig();
-        return simulate(
-                List.of(
-                        Supposition.newBuilder()
-                                .setScaled(
-                                        Scaling.newBuilder()
-                                                .setReplicas(replicas)
-                                                .setWorkload(
-                                                        WorkloadReference.newBuilder()
-                                                                .setKind(
-                                                                        workload.substring(
-                                                                                0, slash))
-                                                                .setName(
-                                                                        workload.substring(
-                                                                                slash + 1))
-                                                                .setNamespace(
-                                                                        namespace == null
-                                                                                ? config.namespace()
-                                                                                : namespace)))
-                                .build()));
+        var target =
+                WorkloadReference.newBuilder()
+                        .setKind(workload.substring(0, slash))
+                        .setName(workload.substring(slash + 1))
+                        .setNamespace(
+                                namespace == null ? server.kubeconfig().namespace() : namespace);
+        var scaling = Scaling.newBuilder().setReplicas(replicas).setWorkload(target);
+        return simulate(Stream.of(Supposition.newBuilder().setScaled(scaling)));
     }
 
-    private int simulate(List<Supposition> changes) throws IOException, InterruptedException {
-        UserKubeconfig config = server.kubeconfig();
-        try (PlacementClient client = new PlacementClient(config, server.grpcPort())) {
-            WhatIfResponse response =
-                    client.whatIf(WhatIfRequest.newBuilder().addAllSuppositions(changes).build());
-            output.print(ProtoJson.of(response), report(response));
-        }
+    private int simulate(Stream<Supposition.Builder> changes)
+            throws IOException, InterruptedException {
+        WhatIfRequest.Builder request = WhatIfRequest.newBuilder();
+        changes.forEach(request::addSuppositions);
+        WhatIfResponse response = server.call(PlacementServiceGrpcClient.WhatIf, request.build());
+        output.print(ProtoJson.of(response), report(response));
         return 0;
     }
 
@@ -158,9 +139,7 @@ public final class WhatIfCommand {
     private static List<String> row(SupposedChange change) {
         return List.of(
                 change.getWorkload().getNamespace(),
-                change.getWorkload().getKind().toLowerCase(Locale.ROOT)
-                        + "/"
-                        + change.getWorkload().getName(),
+                ExplainReport.formatWorkload(change.getWorkload()),
                 ExplainReport.formatClusters(
                         DecisionDetails.toClusterReplicas(change.getBeforeList())),
                 ExplainReport.formatClusters(

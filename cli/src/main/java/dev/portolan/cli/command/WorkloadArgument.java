@@ -1,7 +1,7 @@
 package dev.portolan.cli.command;
 
 import dev.portolan.cli.client.ClientException;
-import dev.portolan.cli.client.UserKubeconfig;
+import dev.portolan.cli.client.ControlClient;
 import dev.portolan.model.resource.Namespace;
 
 import picocli.CommandLine.Option;
@@ -28,8 +28,8 @@ final class WorkloadArgument {
         return part(1);
     }
 
-    Namespace namespace(UserKubeconfig config) {
-        return Namespace.of(namespace.isEmpty() ? config.namespace() : namespace);
+    Namespace namespace(ControlClient control) {
+        return control.namespaceOrDefault(namespace);
     }
 
     private String part(int index) {

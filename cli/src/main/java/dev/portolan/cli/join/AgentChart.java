@@ -1,8 +1,11 @@
 package dev.portolan.cli.join;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 
 import java.util.List;
 import java.util.Map;
@@ -27,19 +30,18 @@ record AgentChart(MemberInstallation installation, boolean volumes) {
     }
 
     Document values() {
-        return Document.empty()
-                .edit(root -> {
-                    root.put("member", installation.member().value())
-                            .put("federation", installation.federation())
-                            .put("mode", installation.mode().name())
-                            .put("image", installation.image());
-                    installation
-                            .controlNodes()
-                            .forEach(node -> root.withArray("/controlNodes").add(node.toString()));
-                    root.put("controlAuthority", installation.controlAuthority());
-                    installation.chosenResolvers().forEach(root.putArray("resolvers")::add);
-                    root.put("skipDns", installation.skipDns()).put("volumes", volumes);
-                });
+        ObjectNode root = Json.mapper().createObjectNode();
+        root.put("member", installation.member().value())
+                .put("federation", installation.federation())
+                .put("mode", installation.mode().name())
+                .put("image", installation.image());
+        installation
+                .controlNodes()
+                .forEach(node -> root.withArray("/controlNodes").add(node.toString()));
+        root.put("controlAuthority", installation.controlAuthority());
+        installation.chosenResolvers().forEach(root.putArray("resolvers")::add);
+        root.put("skipDns", installation.skipDns()).put("volumes", volumes);
+        return Document.wrap(root);
     }
 
     /**

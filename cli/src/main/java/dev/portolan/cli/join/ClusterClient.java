@@ -20,6 +20,8 @@ import dev.portolan.propagation.apply.ResourceTypeResolver;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -122,6 +124,13 @@ public final class ClusterClient implements AutoCloseable {
                 path(key) + FIELD_MANAGER,
                 "application/merge-patch+json",
                 Document.empty().edit(patch));
+    }
+
+    /** Sets an annotation of the pod template, which restarts the pods. Null removes it. */
+    void annotatePods(ResourceKey workload, String name, @Nullable String value) {
+        patch(
+                workload,
+                patch -> patch.withObject("/spec/template/metadata/annotations").put(name, value));
     }
 
     /** Returns true if this client may use a verb on all objects of a type in a namespace. */

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -124,15 +125,8 @@ final class CoreDnsForwarding {
     private void rollOut(@Nullable String version) {
         String annotation = "portolan.dev/corefile-version";
         cluster.get(DEPLOYMENT)
-                .filter(found ->
-                        !found.optionalText(
-                                        "spec", "template", "metadata", "annotations", annotation)
-                                .equals(Optional.ofNullable(version)))
-                .ifPresent(_ ->
-                        cluster.patch(
-                                DEPLOYMENT,
-                                patch ->
-                                        patch.withObject("/spec/template/metadata/annotations")
-                                                .put(annotation, version)));
+                .map(found -> found.textMap("spec", "template", "metadata", "annotations"))
+                .filter(annotations -> !Objects.equals(annotations.get(annotation), version))
+                .ifPresent(_ -> cluster.annotatePods(DEPLOYMENT, annotation, version));
     }
 }

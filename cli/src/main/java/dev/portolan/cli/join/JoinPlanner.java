@@ -8,6 +8,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ConnectionMode;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.WorkloadAdoption;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
@@ -186,43 +187,36 @@ final class JoinPlanner {
 
     /** Returns the MemberCluster as a merge patch: fields that it omits stay as they are. */
     Document memberCluster() {
-        return MemberManifests.object(
-                        "portolan.dev/v1alpha1", MemberCluster.KIND, MemberCluster.key(name))
-                .edit(root -> {
-                    options.labels.forEach(
-                            (key, value) -> root.withObject("/metadata/labels").put(key, value));
-                    if (options.adopt) {
-                        root.withObject("/metadata/annotations")
-                                .put(WorkloadAdoption.ANNOTATION, "true");
-                    }
-                    ObjectNode spec =
-                            root.withObject("/spec")
-                                    .put("mode", mode().name())
-                                    .put("endpoint", endpoint());
-                    ResourceKey secret = MemberRegistry.secretOf(name);
-                    spec.withObject("/credentialsRef")
-                            .put("namespace", secret.namespace().name())
-                            .put("name", secret.name());
-                    choose(
-                                    options.provider,
-                                    MemberCluster.Spec::provider,
-                                    observed.nodes().provider())
-                            .ifPresent(provider -> spec.put("provider", provider));
-                    choose(options.region, MemberCluster.Spec::region, observed.nodes().region())
-                            .ifPresent(region -> spec.put("region", region));
-                    observed.nodes().zones().forEach(zone -> spec.withArray("/zones").add(zone));
-                    networks().forEach(network -> spec.withArray("/networks").add(network));
-                    if (replicatesVolumes()) {
-                        // An upgrade keeps the gate's image, because a new one restarts the
-                        // protected workloads.
-                        spec.put("volumeGateImage", gateImage().orElseGet(this::image));
-                    } else if (gateImage().isPresent()) {
-                        spec.putNull("volumeGateImage");
-                    }
-                    options.podNetwork.ifPresent(network -> spec.put("podNetwork", network));
-                    options.gateway.ifPresent(gateway ->
-                            spec.set("gateway", Json.tree(JoinAddresses.gateway(gateway))));
-                });
+        ObjectNode root =
+                ObjectSkeleton.of(
+                        "portolan.dev/v1alpha1", MemberCluster.KIND, MemberCluster.key(name));
+        options.labels.forEach((key, value) -> root.withObject("/metadata/labels").put(key, value));
+        if (options.adopt) {
+            root.withObject("/metadata/annotations").put(WorkloadAdoption.ANNOTATION, "true");
+        }
+        ObjectNode spec =
+                root.withObject("/spec").put("mode", mode().name()).put("endpoint", endpoint());
+        ResourceKey secret = MemberRegistry.secretOf(name);
+        spec.withObject("/credentialsRef")
+                .put("namespace", secret.namespace().name())
+                .put("name", secret.name());
+        choose(options.provider, MemberCluster.Spec::provider, observed.nodes().provider())
+                .ifPresent(provider -> spec.put("provider", provider));
+        choose(options.region, MemberCluster.Spec::region, observed.nodes().region())
+                .ifPresent(region -> spec.put("region", region));
+        observed.nodes().zones().forEach(zone -> spec.withArray("/zones").add(zone));
+        networks().forEach(network -> spec.withArray("/networks").add(network));
+        if (replicatesVolumes()) {
+            // An upgrade keeps the gate's image, because a new one restarts the
+            // protected workloads.
+            spec.put("volumeGateImage", gateImage().orElseGet(this::image));
+        } else if (gateImage().isPresent()) {
+            spec.putNull("volumeGateImage");
+        }
+        options.podNetwork.ifPresent(network -> spec.put("podNetwork", network));
+        options.gateway.ifPresent(
+                gateway -> spec.set("gateway", Json.tree(JoinAddresses.gateway(gateway))));
+        return Document.wrap(root);
     }
 
     /** Returns the settings of an earlier join to this same federation. */

@@ -1,8 +1,11 @@
 package dev.portolan.cli.join;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ConnectionMode;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -76,20 +79,18 @@ record MemberInstallation(
     }
 
     Document toConfigMap() {
-        return MemberManifests.object("v1", "ConfigMap", KEY)
-                .edit(root ->
-                        root.withObject("/data")
-                                .put("member", member.value())
-                                .put("federation", federation)
-                                .put("mode", mode.name())
-                                .put("image", image)
-                                .put(
-                                        "control-nodes",
-                                        controlNodes.stream()
-                                                .map(URI::toString)
-                                                .collect(Collectors.joining(" ")))
-                                .put("control-ca.crt", controlAuthority)
-                                .put("resolvers", String.join("\n", chosenResolvers))
-                                .put("skip-dns", Boolean.toString(skipDns)));
+        ObjectNode root = ObjectSkeleton.of("v1", "ConfigMap", KEY);
+        root.withObject("/data")
+                .put("member", member.value())
+                .put("federation", federation)
+                .put("mode", mode.name())
+                .put("image", image)
+                .put(
+                        "control-nodes",
+                        controlNodes.stream().map(URI::toString).collect(Collectors.joining(" ")))
+                .put("control-ca.crt", controlAuthority)
+                .put("resolvers", String.join("\n", chosenResolvers))
+                .put("skip-dns", Boolean.toString(skipDns));
+        return Document.wrap(root);
     }
 }

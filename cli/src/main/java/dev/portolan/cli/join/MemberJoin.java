@@ -220,13 +220,8 @@ public final class MemberJoin {
     }
 
     private void restart(ResourceKey workload) {
-        cluster.patch(
-                workload,
-                patch ->
-                        patch.withObject("/spec/template/metadata/annotations")
-                                .put(
-                                        "kubectl.kubernetes.io/restartedAt",
-                                        Instant.now().toString()));
+        cluster.annotatePods(
+                workload, "kubectl.kubernetes.io/restartedAt", Instant.now().toString());
     }
 
     private List<Document> memberObjects() {

@@ -33,7 +33,7 @@ public final class MemberRegistry {
     }
 
     public List<MemberCluster> members() {
-        return control.list(path(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, "")).stream()
+        return control.list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE).stream()
                 .map(MemberCluster::read)
                 .toList();
     }
@@ -70,7 +70,7 @@ public final class MemberRegistry {
 
     /** Returns the value of the label {@code portolan.dev/federation}. */
     String federationUid() {
-        return control.find(path(MemberManifests.NAMESPACE))
+        return find(MemberManifests.NAMESPACE)
                 .orElseThrow(() ->
                         new ClientException(
                                 "the server of --kubeconfig is not a Portolan control cluster"))
@@ -86,7 +86,7 @@ public final class MemberRegistry {
             return member.spec()
                     .credentialsRef()
                     .filter(_ -> member.spec().mode() == ConnectionMode.Push)
-                    .flatMap(reference -> control.find(path(reference.key())))
+                    .flatMap(reference -> find(reference.key()))
                     .map(secret ->
                             ClusterClient.fromSecret(
                                     member.name(), MemberAccess.of(member.spec(), secret)));
@@ -105,15 +105,8 @@ public final class MemberRegistry {
     /** Reads the control node's clock, to the second. */
     Instant now() {
         String path = "/" + ClockProbe.PATH;
-        return ClockProbe.read(
-                ControlClient.require(
-                                control.send(
-                                        "POST",
-                                        path,
-                                        "application/json",
-                                        ClockProbe.REQUEST.toJson()),
-                                "POST " + path)
-                        .body());
+        ControlClient.Answer answer = control.send("POST", path, ClockProbe.REQUEST);
+        return ClockProbe.read(ControlClient.require(answer, "POST " + path).body());
     }
 
     /** Creates an object, or sets its fields in the existing one. */
@@ -126,21 +119,16 @@ public final class MemberRegistry {
      * concurrently.
      */
     Document findOrCreate(ResourceKey key, Supplier<Document> object) {
-        return control.find(path(key))
-                .orElseGet(() -> {
-                    ControlClient.Answer response =
-                            control.send(
-                                    "POST",
-                                    path(key.type(), key.namespace(), ""),
-                                    "application/json",
-                                    object.get().toJson());
-                    if (response.status() != 409) {
-                        ControlClient.require(response, "create " + key);
-                    }
-                    return control.find(path(key))
-                            .orElseThrow(() ->
-                                    new ClientException(key + " was deleted meanwhile; try again"));
-                });
+        Optional<Document> existing = find(key);
+        if (existing.isPresent()) {
+            return existing.get();
+        }
+        ControlClient.Answer response = control.send("POST", collectionPath(key), object.get());
+        if (response.status() != 409) {
+            ControlClient.require(response, "create " + key);
+        }
+        return find(key)
+                .orElseThrow(() -> new ClientException(key + " was deleted meanwhile; try again"));
     }
 
     /** Creates an object, or replaces the existing one. */
@@ -167,17 +155,15 @@ public final class MemberRegistry {
 
     private void write(String method, Document object, String query) {
         ResourceKey key = ClusterClient.keyOf(object);
-        ControlClient.Answer response =
-                control.upsert(method, path(key.type(), key.namespace(), ""), object, query);
-        ControlClient.require(response, "write " + key);
+        ControlClient.require(
+                control.upsert(method, collectionPath(key), object, query), "write " + key);
     }
 
     private static String path(ResourceKey key) {
-        return path(key.type(), key.namespace(), key.name());
+        return ControlClient.path(key.type(), key.namespace(), key.name());
     }
 
-    private static String path(ResourceType type, Namespace namespace, String name) {
-        return ControlClient.path(
-                type, type.group().isEmpty() ? "v1" : "v1alpha1", namespace, name);
+    private static String collectionPath(ResourceKey key) {
+        return ControlClient.path(key.type(), key.namespace(), "");
     }
 }

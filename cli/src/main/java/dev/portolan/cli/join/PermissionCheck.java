@@ -1,12 +1,15 @@
 package dev.portolan.cli.join;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Gatherers;
@@ -64,38 +67,27 @@ final class PermissionCheck {
     }
 
     private static Stream<Permission> permissions(JsonNode rule, Namespace namespace) {
-        return rule.path("resources")
-                .valueStream()
-                .map(resource -> (resource.asText() + "/").split("/", -1))
-                .flatMap(resource ->
-                        rule.path("verbs")
-                                .valueStream()
-                                .map(verb ->
-                                        new Permission(
-                                                verb.asText(),
-                                                rule.at("/apiGroups/0").asText(),
-                                                resource[0],
-                                                resource[1],
-                                                namespace.name(),
-                                                rule.at("/resourceNames/0").asText())));
+        String group = rule.at("/apiGroups/0").asText();
+        String name = rule.at("/resourceNames/0").asText();
+        List<Permission> permissions = new ArrayList<>();
+        for (String resource : ObjectFields.strings(rule.path("resources"))) {
+            String[] parts = (resource + "/").split("/", -1);
+            for (String verb : ObjectFields.strings(rule.path("verbs"))) {
+                permissions.add(
+                        new Permission(verb, group, parts[0], parts[1], namespace.name(), name));
+            }
+        }
+        return permissions.stream();
     }
 
     static boolean isAllowed(ClusterClient cluster, Permission permission, boolean self) {
-        Document review =
-                Document.empty()
-                        .edit(root -> {
-                            root.withObject("/spec")
-                                    .set("resourceAttributes", Json.tree(permission));
-                            if (!self) {
-                                root.withObject("/spec").put("user", SERVICE_ACCOUNT);
-                            }
-                        });
-        return cluster.post(
-                        "apis/authorization.k8s.io/v1/"
-                                + (self ? "self" : "")
-                                + "subjectaccessreviews",
-                        review)
-                .at("status", "allowed")
-                .asBoolean();
+        ObjectNode review = Json.mapper().createObjectNode();
+        ObjectNode spec = review.putObject("spec").set("resourceAttributes", Json.tree(permission));
+        if (!self) {
+            spec.put("user", SERVICE_ACCOUNT);
+        }
+        String path =
+                "apis/authorization.k8s.io/v1/" + (self ? "self" : "") + "subjectaccessreviews";
+        return cluster.post(path, Document.wrap(review)).at("status", "allowed").asBoolean();
     }
 }

@@ -3,6 +3,7 @@ package dev.portolan.cli.recovery;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.cli.client.ClientException;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.Divergence;
@@ -62,11 +63,8 @@ public final class DivergenceFetcher {
             agents =
                     Document.parse(Files.readAllBytes(listing)).items("items").stream()
                             .filter(pod ->
-                                    pod.at("/spec/containers/0/args")
-                                            .valueStream()
-                                            .anyMatch(argument ->
-                                                    argument.asText()
-                                                            .equals("--member=" + kept.member())))
+                                    ObjectFields.strings(pod.at("/spec/containers/0/args"))
+                                            .contains("--member=" + kept.member()))
                             .toList();
         } finally {
             Files.delete(listing);

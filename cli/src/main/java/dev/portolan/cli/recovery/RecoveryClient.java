@@ -38,7 +38,7 @@ public final class RecoveryClient {
     }
 
     public ProtectedApplication application(Namespace namespace, String name) {
-        return control.find(path(ResourceType.PROTECTED_APPLICATIONS, namespace, name))
+        return control.find(ResourceType.PROTECTED_APPLICATIONS, namespace, name)
                 .map(ProtectedApplication::read)
                 .orElseThrow(() ->
                         new ClientException(
@@ -51,7 +51,7 @@ public final class RecoveryClient {
 
     /** Returns the applications of one namespace or, for {@link Namespace#NONE}, of all. */
     public List<ProtectedApplication> applications(Namespace namespace) {
-        return control.list(path(ResourceType.PROTECTED_APPLICATIONS, namespace, "")).stream()
+        return control.list(ResourceType.PROTECTED_APPLICATIONS, namespace).stream()
                 .map(ProtectedApplication::read)
                 .toList();
     }
@@ -62,7 +62,11 @@ public final class RecoveryClient {
      */
     public Predicate<ClusterName> readyMembers() {
         ControlClient.Answer answer =
-                control.send("GET", path(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, ""), "", "");
+                control.send(
+                        "GET",
+                        ControlClient.path(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, ""),
+                        "",
+                        "");
         if (answer.status() == FORBIDDEN) {
             return _ -> true;
         }
@@ -80,7 +84,7 @@ public final class RecoveryClient {
 
     /** Returns the retained copies of one namespace or, for {@link Namespace#NONE}, of all. */
     public List<RetainedCopy> retainedCopies(Namespace namespace) {
-        return control.list(path(ResourceType.RETAINED_COPIES, Namespace.NONE, "")).stream()
+        return control.list(ResourceType.RETAINED_COPIES, Namespace.NONE).stream()
                 .map(RetainedCopy::read)
                 .filter(copy -> namespace.isNone() || copy.group().namespace().equals(namespace))
                 .toList();
@@ -88,13 +92,8 @@ public final class RecoveryClient {
 
     /** Asks a node to delete a retained copy. */
     public void purge(RetainedCopy copy) {
-        ControlClient.require(
-                control.send(
-                        "PATCH",
-                        path(ResourceType.RETAINED_COPIES, Namespace.NONE, copy.name()),
-                        "application/merge-patch+json",
-                        "{\"spec\": {\"purge\": true}}"),
-                "purging " + copy.name());
+        String path = ControlClient.path(ResourceType.RETAINED_COPIES, Namespace.NONE, copy.name());
+        control.patchSpec(path, "purge", true, "purging " + copy.name());
     }
 
     /** Waits until purged copies are gone, and returns those that are not. */
@@ -116,18 +115,12 @@ public final class RecoveryClient {
 
     /** Asks the members to delete the unreplicated writes of these epochs. */
     public void discard(ProtectedApplication application, List<Divergence.Id> divergences) {
-        ObjectNode patch = Json.mapper().createObjectNode();
-        patch.putObject("spec").set("discard", Json.array(divergences));
-        ControlClient.require(
-                control.send(
-                        "PATCH",
-                        path(
-                                ResourceType.PROTECTED_APPLICATIONS,
-                                application.namespace(),
-                                application.name()),
-                        "application/merge-patch+json",
-                        patch.toString()),
-                "updating " + application.qualifiedName());
+        String path =
+                ControlClient.path(
+                        ResourceType.PROTECTED_APPLICATIONS,
+                        application.namespace(),
+                        application.name());
+        control.patchSpec(path, "discard", divergences, "updating " + application.qualifiedName());
     }
 
     /** Creates an operation with a generated name. */
@@ -145,12 +138,8 @@ public final class RecoveryClient {
                                 + spec.type().name().toLowerCase(Locale.ROOT)
                                 + "-");
         object.set("spec", Json.tree(spec));
-        ControlClient.Answer answer =
-                control.send(
-                        "POST",
-                        path(ResourceType.RECOVERY_OPERATIONS, namespace, ""),
-                        "application/json",
-                        object.toString());
+        String path = ControlClient.path(ResourceType.RECOVERY_OPERATIONS, namespace, "");
+        ControlClient.Answer answer = control.send("POST", path, Document.wrap(object));
         return RecoveryOperation.read(
                 ControlClient.require(answer, "creating the RecoveryOperation").body());
     }
@@ -158,14 +147,7 @@ public final class RecoveryClient {
     /** Returns the current state of an operation, or empty if it was deleted. */
     Optional<RecoveryOperation> refresh(RecoveryOperation operation) {
         return control.find(
-                        path(
-                                ResourceType.RECOVERY_OPERATIONS,
-                                operation.namespace(),
-                                operation.name()))
+                        ResourceType.RECOVERY_OPERATIONS, operation.namespace(), operation.name())
                 .map(RecoveryOperation::read);
-    }
-
-    private static String path(ResourceType type, Namespace namespace, String name) {
-        return ControlClient.path(type, "v1alpha1", namespace, name);
     }
 }

@@ -1,5 +1,7 @@
 package dev.portolan.cli.recovery;
 
+import com.google.common.collect.Maps;
+
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.report.ExplainReport;
 import dev.portolan.model.volume.CsiAddons;
@@ -15,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
  * The restore points to which an application would roll back, and the writes that it would lose.
@@ -67,14 +68,7 @@ public record RestorePlan(
         return "Restore plan for "
                 + application.qualifiedName()
                 + ":\n"
-                + table(
-                                points.entrySet().stream()
-                                        .collect(
-                                                Collectors.toMap(
-                                                        Map.Entry::getKey,
-                                                        point -> List.of(point.getValue()))),
-                                now)
-                        .stripTrailing()
+                + table(Maps.transformValues(points, point -> List.of(point)), now).stripTrailing()
                 + "\nThe application stops, and loses all writes acknowledged after %s (%s ago)."
                         .formatted(oldest, age(oldest, now))
                 + "\nIts current volumes are kept on the primary's node, for `portolan dr fetch`.";
@@ -84,18 +78,19 @@ public record RestorePlan(
     public static String table(Map<String, List<RestorePoint>> points, Instant now) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("GROUP", "GENERATION", "TIME", "AGE", "HELD BY"));
-        new TreeMap<>(points)
-                .forEach((group, retained) ->
-                        retained.forEach(point ->
-                                rows.add(
-                                        List.of(
-                                                group,
-                                                point.generation().toString(),
-                                                point.time().toString(),
-                                                age(point.time(), now),
-                                                point.source()
-                                                        .map(source -> source.member().value())
-                                                        .orElse("the primary")))));
+        for (var group : new TreeMap<>(points).entrySet()) {
+            for (RestorePoint point : group.getValue()) {
+                rows.add(
+                        List.of(
+                                group.getKey(),
+                                point.generation().toString(),
+                                point.time().toString(),
+                                age(point.time(), now),
+                                point.source()
+                                        .map(source -> source.member().value())
+                                        .orElse("the primary")));
+            }
+        }
         return ExplainReport.table(rows);
     }
 

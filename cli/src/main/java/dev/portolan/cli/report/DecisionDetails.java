@@ -6,9 +6,10 @@ import dev.portolan.api.grpc.v1.ExplainRequest;
 import dev.portolan.api.grpc.v1.ExplainResponse;
 import dev.portolan.api.grpc.v1.PlaceRequest;
 import dev.portolan.api.grpc.v1.PlacementDecision;
+import dev.portolan.api.grpc.v1.PlacementServiceGrpcClient;
 import dev.portolan.api.grpc.v1.WorkloadReference;
 import dev.portolan.cli.client.ClientException;
-import dev.portolan.cli.client.PlacementClient;
+import dev.portolan.cli.client.GrpcCaller;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
@@ -36,7 +37,7 @@ public record DecisionDetails(
      *
      * @throws ClientException if the call fails
      */
-    public static DecisionDetails dryRun(PlacementClient client, Placement placement)
+    public static DecisionDetails dryRun(GrpcCaller client, Placement placement)
             throws InterruptedException {
         PlaceRequest request =
                 PlaceRequest.newBuilder()
@@ -44,7 +45,7 @@ public record DecisionDetails(
                         .setDryRun(true)
                         .setAllVerdicts(true)
                         .build();
-        return of(client.place(request).getDecision());
+        return of(client.call(PlacementServiceGrpcClient.Place, request).getDecision());
     }
 
     /**
@@ -56,10 +57,10 @@ public record DecisionDetails(
      * @throws ClientException if the call fails
      */
     public static Optional<DecisionDetails> fetchOriginal(
-            PlacementClient client, Placement placement, Revision revision)
-            throws InterruptedException {
+            GrpcCaller client, Placement placement, Revision revision) throws InterruptedException {
         ExplainResponse response =
-                client.explain(
+                client.call(
+                        PlacementServiceGrpcClient.Explain,
                         ExplainRequest.newBuilder()
                                 .setWorkload(workloadReference(placement))
                                 .setRevision(revision.value())

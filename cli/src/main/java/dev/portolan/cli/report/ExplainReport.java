@@ -1,10 +1,12 @@
 package dev.portolan.cli.report;
 
+import dev.portolan.api.grpc.v1.WorkloadReference;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Revision;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -112,6 +114,11 @@ public final class ExplainReport {
                                         ? share.cluster().value()
                                         : share.cluster() + "=" + share.replicas())
                         .collect(Collectors.joining(", "));
+    }
+
+    /** Returns {@code kind/name}, as kubectl writes it. */
+    public static String formatWorkload(WorkloadReference workload) {
+        return workload.getKind().toLowerCase(Locale.ROOT) + "/" + workload.getName();
     }
 
     /** Formats a table. Each column is padded to its widest cell and preceded by two spaces. */

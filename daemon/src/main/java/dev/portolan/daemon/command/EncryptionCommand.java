@@ -2,7 +2,6 @@ package dev.portolan.daemon.command;
 
 import dev.portolan.api.security.PrivateFiles;
 import dev.portolan.cli.client.ClientException;
-import dev.portolan.cli.client.ControlClient;
 import dev.portolan.cli.command.ControlAccessOptions;
 import dev.portolan.cli.command.OutputOptions;
 import dev.portolan.control.store.encryption.EncryptionStatus;
@@ -92,8 +91,8 @@ public final class EncryptionCommand {
 
     private EncryptionStatus readStatus() {
         ResourceKey key = EncryptionStatus.KEY;
-        try (var control = new ControlClient(server.kubeconfig())) {
-            return control.find(ControlClient.path(key.type(), "v1", key.namespace(), key.name()))
+        try (var control = server.connect()) {
+            return control.find(key.type(), key.namespace(), key.name())
                     .map(EncryptionStatus::of)
                     .orElseThrow(() ->
                             new ClientException(

@@ -5,8 +5,8 @@ import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.client.ConditionPoller;
 import dev.portolan.cli.client.ConsoleRelay;
 import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.client.GrpcCaller;
 import dev.portolan.cli.client.KubectlApply;
-import dev.portolan.cli.client.PlacementClient;
 import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.daemon.node.ComponentLifecycle;
@@ -63,7 +63,7 @@ public final class DemoFederation implements AutoCloseable {
     private final SimulatedFleet fleet;
     private final List<PortolanNode> nodes;
     private final ControlClient client;
-    private final PlacementClient placementClient;
+    private final GrpcCaller grpc;
     private final DemoFederationClient federation;
 
     /**
@@ -158,8 +158,7 @@ public final class DemoFederation implements AutoCloseable {
         kubeconfig.write(files.kubeconfig());
         var access = UserKubeconfig.parse("kubeconfig", kubeconfig.toYaml());
         this.client = lifecycle.add("client", new ControlClient(access));
-        this.placementClient =
-                lifecycle.add("placing", new PlacementClient(access, firstNode.grpc().port()));
+        this.grpc = lifecycle.add("placing", new GrpcCaller(access, firstNode.grpc().port()));
         this.federation = new DemoFederationClient(client);
         startAgents();
     }
@@ -315,8 +314,8 @@ public final class DemoFederation implements AutoCloseable {
     }
 
     /** Returns a client of the first node's gRPC placement API. */
-    PlacementClient placementClient() {
-        return placementClient;
+    GrpcCaller grpc() {
+        return grpc;
     }
 
     /** Starts a relay to the first node's web console, which closes with the demo. */

@@ -18,7 +18,6 @@ import java.util.Optional;
  */
 final class DemoFederationClient {
     static final Namespace SHOP = Namespace.of("boutique");
-    private static final String API_VERSION = "v1alpha1";
 
     private final ControlClient client;
 
@@ -42,14 +41,11 @@ final class DemoFederationClient {
     }
 
     Optional<Placement> placement(String name) {
-        return client.find(ControlClient.path(ResourceType.PLACEMENTS, API_VERSION, SHOP, name))
-                .map(Placement::read);
+        return client.find(ResourceType.PLACEMENTS, SHOP, name).map(Placement::read);
     }
 
     Optional<ProtectedApplication> database() {
-        return client.find(
-                        ControlClient.path(
-                                ResourceType.PROTECTED_APPLICATIONS, API_VERSION, SHOP, "orders"))
+        return client.find(ResourceType.PROTECTED_APPLICATIONS, SHOP, "orders")
                 .map(ProtectedApplication::read);
     }
 
@@ -58,7 +54,7 @@ final class DemoFederationClient {
      * prefix.
      */
     String latestDatabaseEvent(String reasonPrefix) {
-        return client.list(ControlClient.path(ResourceType.EVENTS, "v1", SHOP, "")).stream()
+        return client.list(ResourceType.EVENTS, SHOP).stream()
                 .filter(event ->
                         event.text("involvedObject", "kind").equals(ProtectedApplication.KIND)
                                 && event.text("reason").startsWith(reasonPrefix))

@@ -121,8 +121,8 @@ public final class DemoRunner {
         try {
             return ExplainReport.of(
                     placement,
-                    DecisionDetails.fetchOriginal(demo.placementClient(), placement, Revision.ZERO),
-                    Optional.of(DecisionDetails.dryRun(demo.placementClient(), placement)),
+                    DecisionDetails.fetchOriginal(demo.grpc(), placement, Revision.ZERO),
+                    Optional.of(DecisionDetails.dryRun(demo.grpc(), placement)),
                     VerdictTable.BRIEF);
         } catch (ClientException e) {
             narrator.printDetail("only the top-ranked clusters are shown: " + e.getMessage());
