@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Reads and checks {@code control.engine} and the settings that depend on it. */
 final class EngineConfigReader {
@@ -27,18 +26,17 @@ final class EngineConfigReader {
     }
 
     Engine engine() {
-        return settings.read(
-                "control.engine",
-                Engine.EMBEDDED,
-                text ->
-                        Stream.of(Engine.values())
-                                .filter(engine -> engine.toString().equals(text))
-                                .findFirst()
-                                .orElseThrow(() ->
-                                        new IllegalArgumentException(
-                                                "must be embedded, etcd or atomix, not \""
-                                                        + text
-                                                        + "\"")));
+        return settings.read("control.engine", Engine.EMBEDDED, EngineConfigReader::parseEngine);
+    }
+
+    private static Engine parseEngine(String text) {
+        for (Engine engine : Engine.values()) {
+            if (engine.toString().equals(text)) {
+                return engine;
+            }
+        }
+        throw new IllegalArgumentException(
+                "must be embedded, etcd or atomix, not \"" + text + "\"");
     }
 
     /** Reports the settings for Raft membership that the engine would ignore. */

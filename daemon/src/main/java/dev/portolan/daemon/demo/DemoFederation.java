@@ -44,7 +44,7 @@ import java.util.random.RandomGenerator;
  * #close} stops it and deletes its files.
  */
 public final class DemoFederation implements AutoCloseable {
-    static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    static final ConditionPoller POLLER = new ConditionPoller(Duration.ofMillis(100));
 
     private static final int SECRET_BYTES = 32;
     private static final Duration SHOP_READY_TIMEOUT = Duration.ofSeconds(45);
@@ -223,10 +223,9 @@ public final class DemoFederation implements AutoCloseable {
     }
 
     private void awaitMembers() throws InterruptedException {
-        ConditionPoller poller = new ConditionPoller(POLL_INTERVAL);
         int count = plan.members().size();
         boolean ready =
-                poller.until(
+                POLLER.until(
                         MEMBERS_READY_TIMEOUT,
                         () ->
                                 federation.members().stream()
@@ -265,9 +264,8 @@ public final class DemoFederation implements AutoCloseable {
 
     private void awaitShop() throws InterruptedException {
         narrator.printStep("waiting for the sample shop to become ready");
-        ConditionPoller poller = new ConditionPoller(POLL_INTERVAL);
         Optional<ReplicaReadiness> ready =
-                poller.await(
+                POLLER.await(
                         SHOP_READY_TIMEOUT,
                         () ->
                                 Optional.of(federation.readiness())
@@ -286,11 +284,8 @@ public final class DemoFederation implements AutoCloseable {
      * @param reactionTimeout the time within which DNS answers and fencing must reflect a change
      */
     boolean runStory(Duration reactionTimeout) throws InterruptedException {
-        return new OutageStory(federation, world(), narrator, clock, reactionTimeout).run();
-    }
-
-    StoryWorld world() {
-        return new StoryWorld(fleet, dnsAddress());
+        var world = new StoryWorld(fleet, dnsAddress());
+        return new OutageStory(federation, world, narrator, clock, reactionTimeout).run();
     }
 
     DemoFederationClient federation() {

@@ -31,8 +31,22 @@ import java.util.random.RandomGenerator;
 /**
  * The launcher of the demo's in-process control nodes. The first node can use the default ports;
  * the others use ephemeral ports.
+ *
+ * @param serverNames additional addresses for the API server's certificate
+ * @param nearestMember the member nearest to the control cluster
+ * @param wellKnownPorts true if the first node listens on 8443 to 8445 and 1053 instead of
+ *     ephemeral ports
  */
-final class DemoNodes {
+record DemoNodes(
+        DemoEngine engine,
+        DemoFiles files,
+        Vertx vertx,
+        String token,
+        List<String> serverNames,
+        ClusterName nearestMember,
+        boolean wellKnownPorts,
+        InstantSource clock,
+        RandomGenerator random) {
     private static final String LOOPBACK = "127.0.0.1";
     private static final int HISTORY_CHANGES = 20_000;
     private static final int HISTORY_MEGABYTES = 64;
@@ -43,43 +57,8 @@ final class DemoNodes {
     /** A short DNS ramp-up, so that the user can watch a recovered member regain its traffic. */
     private static final Duration SLOW_START = Duration.ofSeconds(10);
 
-    private final DemoEngine engine;
-    private final DemoFiles files;
-    private final Vertx vertx;
-    private final String token;
-    private final List<String> serverNames;
-    private final ClusterName nearestMember;
-    private final boolean wellKnownPorts;
-    private final InstantSource clock;
-    private final RandomGenerator random;
-
-    /**
-     * Creates a launcher.
-     *
-     * @param serverNames additional addresses for the API server's certificate
-     * @param nearestMember the member nearest to the control cluster
-     * @param wellKnownPorts true if the first node listens on 8443 to 8445 and 1053 instead of
-     *     ephemeral ports
-     */
-    DemoNodes(
-            DemoEngine engine,
-            DemoFiles files,
-            Vertx vertx,
-            String token,
-            List<String> serverNames,
-            ClusterName nearestMember,
-            boolean wellKnownPorts,
-            InstantSource clock,
-            RandomGenerator random) {
-        this.engine = engine;
-        this.files = files;
-        this.vertx = vertx;
-        this.token = token;
-        this.serverNames = List.copyOf(serverNames);
-        this.nearestMember = nearestMember;
-        this.wellKnownPorts = wellKnownPorts;
-        this.clock = clock;
-        this.random = random;
+    DemoNodes {
+        serverNames = List.copyOf(serverNames);
     }
 
     /**

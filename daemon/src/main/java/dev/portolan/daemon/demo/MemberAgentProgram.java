@@ -11,7 +11,6 @@ import dev.portolan.simulator.MemberProgram;
 import dev.portolan.simulator.SimulatedCluster;
 
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -35,7 +34,7 @@ public final class MemberAgentProgram implements MemberProgram {
 
     @Override
     public synchronized void start(SimulatedCluster member) {
-        Optional<InetAddress> sourceAddress = Optional.of(address(member));
+        Optional<InetAddress> sourceAddress = Optional.of(InetAddress.ofLiteral(member.address()));
         var clients = new MemberClientFactory(TIMEOUT);
         var connection =
                 new MemberConnection(
@@ -59,14 +58,6 @@ public final class MemberAgentProgram implements MemberProgram {
             current.clients().close();
         });
         running = Optional.empty();
-    }
-
-    static InetAddress address(SimulatedCluster member) {
-        try {
-            return InetAddress.getByName(member.address());
-        } catch (UnknownHostException e) {
-            throw new IllegalStateException(member.address() + " is not a valid IP address", e);
-        }
     }
 
     static MemberCredentials credentials(SimulatedCluster member) {

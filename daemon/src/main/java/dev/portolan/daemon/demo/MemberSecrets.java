@@ -1,12 +1,13 @@
 package dev.portolan.daemon.demo;
 
-import dev.portolan.model.object.ObjectSkeleton;
+import dev.portolan.members.connect.SecretData;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.simulator.SimulatedCluster;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
+import java.util.Map;
 
 /** A factory of the Secrets that give the control cluster access to simulated members. */
 final class MemberSecrets {
@@ -17,15 +18,9 @@ final class MemberSecrets {
      * ca.crt}.
      */
     static Document of(SimulatedCluster member) {
-        var root = ObjectSkeleton.of("v1", "Secret", Namespace.SYSTEM, "member-" + member.name());
-        root.put("type", "Opaque");
-        root.putObject("data")
-                .put("token", base64(member.adminToken()))
-                .put("ca.crt", base64(member.caCertificate()));
-        return Document.wrap(root);
-    }
-
-    private static String base64(String text) {
-        return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+        var key =
+                new ResourceKey(ResourceType.SECRETS, Namespace.SYSTEM, "member-" + member.name());
+        var values = Map.of("token", member.adminToken(), "ca.crt", member.caCertificate());
+        return SecretData.create(key, values).edit(root -> root.put("type", "Opaque"));
     }
 }

@@ -1,6 +1,7 @@
 package dev.portolan.daemon.demo;
 
-import dev.portolan.cli.client.ConditionPoller;
+import static dev.portolan.daemon.demo.DemoFederation.POLLER;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
@@ -38,7 +39,6 @@ final class OutageStory {
     private final StoryWorld world;
     private final DemoNarrator narrator;
     private final StoryChecks checks;
-    private final ConditionPoller poller;
     private final InstantSource clock;
     private final Duration reactionTimeout;
 
@@ -59,7 +59,6 @@ final class OutageStory {
         this.world = world;
         this.narrator = narrator;
         this.checks = new StoryChecks(narrator);
-        this.poller = new ConditionPoller(DemoFederation.POLL_INTERVAL);
         this.clock = clock;
     }
 
@@ -113,7 +112,7 @@ final class OutageStory {
     private Optional<Primary> awaitReplication() throws InterruptedException {
         narrator.printHeading("Before the outage");
         Optional<Primary> primary =
-                poller.await(
+                POLLER.await(
                         REPLICATION_TIMEOUT,
                         () -> currentPrimary().filter(candidate -> hasReplica()));
         checks.check(
@@ -136,14 +135,14 @@ final class OutageStory {
         ClusterName lost = before.member();
         narrator.printHeading("Power failure in " + lost);
         List<String> answers = world.resolve(FRONTEND_HOSTNAME);
-        world.kill(lost);
+        world.member(lost).kill();
         Instant poweredOffAt = clock.instant();
         narrator.printStep("power is off");
         checks.check(
-                poller.until(reactionTimeout.multipliedBy(3), () -> !federation.isReady(lost)),
+                POLLER.until(reactionTimeout.multipliedBy(3), () -> !federation.isReady(lost)),
                 lost + " is no longer Ready" + elapsedSince(poweredOffAt));
         checks.check(
-                poller.until(FAILOVER_TIMEOUT, () -> !resolvesTo(lost)),
+                POLLER.until(FAILOVER_TIMEOUT, () -> !resolvesTo(lost)),
                 "DNS answers omit it"
                         + elapsedSince(poweredOffAt)
                         + ": "
@@ -151,7 +150,7 @@ final class OutageStory {
                         + " → "
                         + world.resolve(FRONTEND_HOSTNAME));
         Optional<Primary> after =
-                poller.await(
+                POLLER.await(
                         FAILOVER_TIMEOUT,
                         () ->
                                 currentPrimary()
@@ -159,7 +158,7 @@ final class OutageStory {
         checks.check(
                 after.isPresent(), "the database has a new primary" + elapsedSince(poweredOffAt));
         checks.check(
-                poller.until(
+                POLLER.until(
                         FAILOVER_TIMEOUT,
                         () ->
                                 federation.placements().stream()
@@ -169,7 +168,7 @@ final class OutageStory {
                 .placements()
                 .forEach(placement -> narrator.printDetail(describePlacement(placement)));
         checks.check(
-                poller.until(FAILOVER_TIMEOUT, () -> federation.readiness().isComplete()),
+                POLLER.until(FAILOVER_TIMEOUT, () -> federation.readiness().isComplete()),
                 "the shop has recovered"
                         + elapsedSince(poweredOffAt)
                         + ": "
@@ -211,13 +210,13 @@ final class OutageStory {
             throws InterruptedException {
         ClusterName originalMember = before.member();
         narrator.printHeading("Power returns to " + originalMember);
-        world.restart(originalMember);
+        world.member(originalMember).restart();
         Instant restartedAt = clock.instant();
         checks.check(
-                poller.until(FAILBACK_TIMEOUT, () -> federation.isReady(originalMember)),
+                POLLER.until(FAILBACK_TIMEOUT, () -> federation.isReady(originalMember)),
                 originalMember + " is Ready" + elapsedSince(restartedAt));
         Optional<Primary> after =
-                poller.await(
+                POLLER.await(
                         FAILBACK_TIMEOUT,
                         () ->
                                 currentPrimary()
@@ -233,7 +232,7 @@ final class OutageStory {
         narrator.printStep("        " + federation.latestDatabaseEvent("Failback"));
         JournalCheck interimJournal = world.journal(interim.member());
         checks.check(
-                poller.until(
+                POLLER.until(
                         FAILBACK_TIMEOUT,
                         () -> {
                             JournalCheck currentJournal = world.journal(originalMember);
@@ -250,7 +249,7 @@ final class OutageStory {
                 "the journal is intact"
                         + describeProblems(world.journal(originalMember).problems()));
         checks.check(
-                poller.until(FAILBACK_TIMEOUT, () -> resolvesTo(originalMember)),
+                POLLER.until(FAILBACK_TIMEOUT, () -> resolvesTo(originalMember)),
                 "DNS answers include the cluster again"
                         + elapsedSince(restartedAt)
                         + ": "
@@ -262,14 +261,14 @@ final class OutageStory {
         ClusterName pausedMember = before.member();
         narrator.printHeading(pausedMember + " is paused while it is the primary");
         checks.check(
-                poller.until(REPLICATION_TIMEOUT, () -> hasReplica()),
+                POLLER.until(REPLICATION_TIMEOUT, () -> hasReplica()),
                 "the database has a complete replica in another cluster");
-        world.pause(pausedMember);
+        world.member(pausedMember).pause();
         Instant pausedAt = clock.instant();
         long lastSequence = world.journal(pausedMember).lastSequence();
         narrator.printStep("the cluster is frozen at journal line " + lastSequence);
         Optional<Primary> after =
-                poller.await(
+                POLLER.await(
                         FAILOVER_TIMEOUT,
                         () ->
                                 currentPrimary()
@@ -282,14 +281,15 @@ final class OutageStory {
         narrator.printStep(
                 after.get().member() + " is the primary in epoch " + after.get().epoch());
         narrator.printStep("        " + federation.latestDatabaseEvent("Failover"));
-        long deniedBefore = world.deniedWrites(pausedMember);
-        world.resume(pausedMember);
+        long deniedBefore = world.member(pausedMember).deniedWrites();
+        world.member(pausedMember).resume();
         narrator.printStep(pausedMember + " resumes and still acts as the primary");
         checks.check(
-                poller.until(
-                        reactionTimeout, () -> world.deniedWrites(pausedMember) > deniedBefore),
+                POLLER.until(
+                        reactionTimeout,
+                        () -> world.member(pausedMember).deniedWrites() > deniedBefore),
                 "its writes are fenced ("
-                        + (world.deniedWrites(pausedMember) - deniedBefore)
+                        + (world.member(pausedMember).deniedWrites() - deniedBefore)
                         + " rejected so far)");
         List<JournalLine> stale =
                 world.journal(pausedMember).acceptedAfter(before.epoch(), pausedAt);

@@ -1,7 +1,6 @@
 package dev.portolan.daemon.demo;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 
 import java.util.HashMap;
@@ -19,35 +18,24 @@ import java.util.Map;
  */
 record ReplicaReadiness(int ready, int desired, int surplus) {
     static ReplicaReadiness of(List<Placement> placements) {
-        ReplicaReadiness sum = new ReplicaReadiness(0, 0, 0);
-        for (Placement placement : placements) {
-            sum = sum.plus(of(placement));
-        }
-        return sum;
-    }
-
-    private static ReplicaReadiness of(Placement placement) {
-        Map<ClusterName, Integer> assignedByCluster = new HashMap<>();
-        int assigned = 0;
-        for (ClusterReplicas share : placement.spec().clusters()) {
-            assignedByCluster.put(share.cluster(), share.replicas());
-            assigned += share.replicas();
-        }
         int ready = 0;
+        int desired = 0;
         int surplus = 0;
-        for (Placement.ClusterStatus status : placement.status().clusters()) {
-            int counted =
-                    Math.min(status.ready(), assignedByCluster.getOrDefault(status.cluster(), 0));
-            ready += counted;
-            surplus += status.ready() - counted;
+        for (Placement placement : placements) {
+            Map<ClusterName, Integer> assigned = new HashMap<>();
+            placement
+                    .spec()
+                    .clusters()
+                    .forEach(share -> assigned.put(share.cluster(), share.replicas()));
+            int total = assigned.values().stream().mapToInt(Integer::intValue).sum();
+            desired += Math.max(total, placement.spec().replicas());
+            for (Placement.ClusterStatus status : placement.status().clusters()) {
+                int counted = Math.min(status.ready(), assigned.getOrDefault(status.cluster(), 0));
+                ready += counted;
+                surplus += status.ready() - counted;
+            }
         }
-        return new ReplicaReadiness(
-                ready, Math.max(assigned, placement.spec().replicas()), surplus);
-    }
-
-    private ReplicaReadiness plus(ReplicaReadiness other) {
-        return new ReplicaReadiness(
-                ready + other.ready, desired + other.desired, surplus + other.surplus);
+        return new ReplicaReadiness(ready, desired, surplus);
     }
 
     boolean isComplete() {

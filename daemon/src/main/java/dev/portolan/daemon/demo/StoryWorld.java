@@ -31,55 +31,12 @@ import java.util.stream.Collectors;
  * The operations that the demo's scripted outage needs outside the control cluster's API: injecting
  * faults, querying DNS, and reading a member's volume.
  */
-final class StoryWorld {
+record StoryWorld(SimulatedFleet fleet, InetSocketAddress dnsAddress) {
     private static final String DATABASE_CLAIM = "data-orders-0";
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
 
-    private final SimulatedFleet fleet;
-    private final InetSocketAddress dnsAddress;
-
-    StoryWorld(SimulatedFleet fleet, InetSocketAddress dnsAddress) {
-        this.fleet = fleet;
-        this.dnsAddress = dnsAddress;
-    }
-
-    /** Powers a member off. Its API server, agent and pods stop; its disks are preserved. */
-    void kill(ClusterName member) throws InterruptedException {
-        fleet.member(member).kill();
-    }
-
-    /** Powers a member on after {@link #kill}. */
-    void restart(ClusterName member) {
-        fleet.member(member).restart();
-    }
-
-    /** Freezes every process in a member, like SIGSTOP. Its clocks keep running. */
-    void pause(ClusterName member) throws InterruptedException {
-        fleet.member(member).pause();
-    }
-
-    void resume(ClusterName member) {
-        fleet.member(member).resume();
-    }
-
-    /** Sets the round-trip time between two members, in both directions. */
-    void setRoundTrip(ClusterName first, ClusterName second, double millis) {
-        fleet.network().setRoundTrip(first, second, millis);
-    }
-
-    /** Returns the simulated round-trip time between two members. */
-    double roundTripMillis(ClusterName first, ClusterName second) {
-        return fleet.network().roundTripMillis(first, second);
-    }
-
-    /** Uses up a member's free capacity with a workload that the federation does not manage. */
-    void exhaustCapacity(ClusterName member) {
-        NoisyNeighbour.deployTo(fleet.member(member));
-    }
-
-    /** Deletes the workload that {@link #exhaustCapacity} created. */
-    void releaseCapacity(ClusterName member) {
-        NoisyNeighbour.removeFrom(fleet.member(member));
+    SimulatedCluster member(ClusterName name) {
+        return fleet.member(name);
     }
 
     /** Resolves a name as a client outside all members. Returns the addresses in answer order. */
@@ -160,10 +117,5 @@ final class StoryWorld {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read the journal of " + member, e);
         }
-    }
-
-    /** Returns the number of volume writes that fencing has rejected in a member. */
-    long deniedWrites(ClusterName member) {
-        return fleet.member(member).deniedWrites();
     }
 }

@@ -52,7 +52,7 @@ public final class VolumeAgentProgram implements MemberProgram {
 
     @Override
     public synchronized void start(SimulatedCluster member) {
-        InetAddress address = MemberAgentProgram.address(member);
+        InetAddress address = InetAddress.ofLiteral(member.address());
         var clients = new MemberClientFactory(TIMEOUT);
         var connection =
                 new MemberConnection(
