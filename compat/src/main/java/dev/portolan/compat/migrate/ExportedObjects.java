@@ -27,31 +27,27 @@ public final class ExportedObjects {
     public static Document clean(SourceField source) {
         source.skip();
         boolean exported = !source.object().uid().isEmpty();
-        return source.object()
-                .edit(root -> {
-                    root.remove("status");
-                    ObjectNode metadata =
-                            root.withObjectProperty("metadata").remove(SERVER_METADATA);
-                    if (metadata.get("annotations") instanceof ObjectNode annotations) {
-                        annotations.remove(LAST_APPLIED);
-                    }
-                    if (exported && metadata.remove("ownerReferences") != null) {
-                        source.get("metadata")
-                                .get("ownerReferences")
-                                .changed(
-                                        "is left out, because the owner gets a new UID; if a"
-                                            + " controller creates this object, do not apply it");
-                    }
-                    if (exported
-                            && source.object().kind().equals("Service")
-                            && root.get("spec") instanceof ObjectNode spec
-                            && !spec.path("clusterIP").asText("None").equals("None")) {
-                        spec.remove(List.of("clusterIP", "clusterIPs"));
-                        source.get("spec")
-                                .get("clusterIP")
-                                .changed("is left out, so that each member allocates its own");
-                    }
-                });
+        ObjectNode root = source.object().mutableCopy();
+        root.remove("status");
+        ObjectNode metadata = root.withObjectProperty("metadata").remove(SERVER_METADATA);
+        if (metadata.get("annotations") instanceof ObjectNode annotations) {
+            annotations.remove(LAST_APPLIED);
+        }
+        if (exported && metadata.remove("ownerReferences") != null) {
+            source.get("metadata", "ownerReferences")
+                    .changed(
+                            "is left out, because the owner gets a new UID; if a"
+                                    + " controller creates this object, do not apply it");
+        }
+        if (exported
+                && source.object().kind().equals("Service")
+                && root.get("spec") instanceof ObjectNode spec
+                && !spec.path("clusterIP").asText("None").equals("None")) {
+            spec.remove(List.of("clusterIP", "clusterIPs"));
+            source.get("spec", "clusterIP")
+                    .changed("is left out, so that each member allocates its own");
+        }
+        return Document.wrap(root);
     }
 
     /**
@@ -69,14 +65,13 @@ public final class ExportedObjects {
                                 "annotations",
                                 "finalizers",
                                 "ownerReferences"))
-                .forEach(name -> source.get("metadata").get(name).skip());
+                .forEach(name -> source.get("metadata", name).skip());
     }
 
     /** Reports the labels and annotations of a peer's object whose translation has none of them. */
     static void reportUnusedMetadata(SourceField source, Set<String> usedKeys) {
         for (String field : List.of("labels", "annotations")) {
-            source.get("metadata")
-                    .get(field)
+            source.get("metadata", field)
                     .entries()
                     .forEach((key, value) -> {
                         if (!usedKeys.contains(key) && !key.equals(LAST_APPLIED)) {
@@ -93,7 +88,8 @@ public final class ExportedObjects {
      * Returns the start of a native object with the name, namespace, labels and annotations of a
      * peer's object.
      */
-    public static ObjectNode counterpart(Document source, String apiVersion, String kind) {
+    public static ObjectNode counterpart(SourceField manifest, String apiVersion, String kind) {
+        Document source = manifest.object();
         ObjectNode root = ObjectSkeleton.of(apiVersion, kind, source.namespace(), source.name());
         ObjectNode metadata = root.withObjectProperty("metadata");
         for (String field : List.of("labels", "annotations")) {

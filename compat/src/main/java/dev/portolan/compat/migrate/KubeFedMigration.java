@@ -122,8 +122,7 @@ public final class KubeFedMigration {
                                 "FederatedNamespace",
                                 object.namespace(),
                                 object.namespace().name()))) {
-            source.get("metadata")
-                    .get("namespace")
+            source.get("metadata", "namespace")
                     .changed(
                             "its FederatedNamespace is not in the input, so it does not limit the"
                                     + " members");

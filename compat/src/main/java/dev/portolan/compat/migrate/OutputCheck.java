@@ -39,17 +39,14 @@ final class OutputCheck {
                 KindRegistry.federation().byKind(object.apiVersion(), object.kind());
         boolean isTemplate = source.object().kind().equals("Federated" + object.kind());
         if (kind.isPresent()) {
+            String prefix = isTemplate ? "spec.template." : "";
+            String refusal = "Portolan would refuse the " + object.kind() + ": ";
             return problems(object, kind.get()).entrySet().stream()
                     .map(problem ->
                             source.finding(
                                     Finding.Severity.LOST,
-                                    isTemplate
-                                            ? "spec.template." + problem.getKey()
-                                            : problem.getKey(),
-                                    "Portolan would refuse the "
-                                            + object.kind()
-                                            + ": "
-                                            + problem.getValue()))
+                                    prefix + problem.getKey(),
+                                    refusal + problem.getValue()))
                     .toList();
         }
         if (!group.contains(".") || KindRegistry.federation().reservesGroup(group)) {

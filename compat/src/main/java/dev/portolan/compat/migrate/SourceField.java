@@ -55,6 +55,11 @@ public final class SourceField {
         return visit(Manifest.childPath(path, name), node.path(name));
     }
 
+    /** Returns a field of a field. */
+    public SourceField get(String name, String child) {
+        return get(name).get(child);
+    }
+
     /** Returns the elements of a list; empty for any other value. */
     public List<SourceField> items() {
         return IntStream.range(0, node.isArray() ? node.size() : 0)

@@ -78,15 +78,11 @@ final class Authorship {
 
     /** Returns true if a write changes what is translated, and so makes the caller the author. */
     static boolean passesOn(Document before, Document after) {
-        return Stream.of(
-                                new String[] {"spec"},
-                                new String[] {
-                                    "metadata", "annotations", KubeFedNames.ORPHAN_ANNOTATION
-                                },
-                                new String[] {
-                                    "metadata", "annotations", PolicyAuthor.TAKE_OVER_ANNOTATION
-                                })
-                        .anyMatch(path -> !before.at(path).equals(after.at(path)))
+        return !before.at("spec").equals(after.at("spec"))
+                || Stream.of(KubeFedNames.ORPHAN_ANNOTATION, PolicyAuthor.TAKE_OVER_ANNOTATION)
+                        .anyMatch(key ->
+                                !before.at("metadata", "annotations", key)
+                                        .equals(after.at("metadata", "annotations", key)))
                 || (after.kind().equals("KubeFedCluster")
                         && !before.labels().equals(after.labels()));
     }

@@ -27,6 +27,7 @@ import dev.portolan.model.resource.StoredObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -108,20 +109,15 @@ final class NativeObjects {
         for (Document object : translation.objects()) {
             hasher.putBytes(object.toBytes());
             stored(object)
-                    .ifPresent(stored -> {
-                        for (String field :
-                                List.of(
-                                        "uid",
-                                        "generation",
-                                        "labels",
-                                        "annotations",
-                                        "ownerReferences")) {
-                            hasher.putUnencodedChars(
-                                    stored.content().at("metadata", field).toString());
-                        }
-                    });
+                    .ifPresent(stored -> hasher.putUnencodedChars(versionOf(stored.content())));
         }
         return hasher.hash().toString().substring(0, 32);
+    }
+
+    private static String versionOf(Document object) {
+        return Stream.of("uid", "generation", "labels", "annotations", "ownerReferences")
+                .map(field -> object.at("metadata", field).toString())
+                .collect(Collectors.joining());
     }
 
     /** Tries the template, and what each override makes of it, as a new object in a dry run. */

@@ -36,21 +36,15 @@ final class Refusals {
         if (status.causes().isEmpty() || status.causes().getFirst().field().isEmpty()) {
             return invalid(source, List.of(StatusCause.invalid(field, status.message())));
         }
-        return invalid(
-                source,
-                status.causes().stream()
-                        .map(cause ->
-                                field.equals("spec.template")
-                                        ? new StatusCause(
-                                                cause.reason(),
-                                                field + "." + cause.field(),
-                                                cause.message())
-                                        : StatusCause.invalid(
-                                                field,
-                                                "the translated object has an error at "
-                                                        + cause.field()
-                                                        + ": "
-                                                        + cause.message()))
-                        .toList());
+        return invalid(source, status.causes().stream().map(cause -> at(field, cause)).toList());
+    }
+
+    private static StatusCause at(String field, StatusCause cause) {
+        if (field.equals("spec.template")) {
+            return new StatusCause(cause.reason(), field + "." + cause.field(), cause.message());
+        }
+        return StatusCause.invalid(
+                field,
+                "the translated object has an error at " + cause.field() + ": " + cause.message());
     }
 }

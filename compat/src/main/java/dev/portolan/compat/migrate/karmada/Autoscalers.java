@@ -37,14 +37,14 @@ final class Autoscalers {
     private Autoscalers() {}
 
     static Document autoscaler(SourceField source) {
-        for (SourceField metric : source.get("spec").get("metrics").items()) {
+        for (SourceField metric : source.get("spec", "metrics").items()) {
             if (Set.of("Pods", "Object", "External").contains(metric.get("type").text())) {
                 metric.lost(
                         "Portolan reads only CPU and memory, and never scales down while this"
                                 + " metric is listed");
             }
         }
-        ObjectNode autoscaler = KarmadaMigration.counterpart(source, VERSION, KIND);
+        ObjectNode autoscaler = ExportedObjects.counterpart(source, VERSION, KIND);
         source.get("spec")
                 .copyTo(
                         autoscaler.putObject("spec"),
@@ -70,15 +70,14 @@ final class Autoscalers {
 
     static Optional<Document> schedule(SourceField source, KarmadaInput input) {
         ObjectNode schedule =
-                KarmadaMigration.counterpart(
+                ExportedObjects.counterpart(
                         source, KarmadaMigration.PORTOLAN_VERSION, ScalingSchedule.KIND);
         ObjectNode spec = schedule.putObject("spec");
         ObjectNode target =
-                source.get("spec")
-                        .get("scaleTargetRef")
+                source.get("spec", "scaleTargetRef")
                         .copyTo(spec.putObject("scaleTargetRef"), "apiVersion", "kind", "name");
         List<Rule> rules = new ArrayList<>();
-        for (SourceField rule : source.get("spec").get("rules").items()) {
+        for (SourceField rule : source.get("spec", "rules").items()) {
             read(rule, spec, rules.isEmpty()).ifPresent(rules::add);
         }
         if (target.path("kind").asText().equals("FederatedHPA")) {
@@ -124,11 +123,9 @@ final class Autoscalers {
             rule.get("timeZone")
                     .changed("defaults to UTC, not to the time zone of Karmada's controller");
         }
-        Stream.of("successfulHistoryLimit", "failedHistoryLimit")
-                .forEach(name ->
-                        rule.get(name)
-                                .unneeded(
-                                        "is left out, because a ScalingSchedule keeps no history"));
+        for (String name : List.of("successfulHistoryLimit", "failedHistoryLimit")) {
+            rule.get(name).unneeded("is left out, because a ScalingSchedule keeps no history");
+        }
         String name =
                 rule.get("name")
                         .text()

@@ -2,6 +2,7 @@ package dev.portolan.compat.migrate.karmada;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.compat.migrate.ExportedObjects;
 import dev.portolan.compat.migrate.Migration;
 import dev.portolan.compat.migrate.SourceField;
 import dev.portolan.model.cluster.MemberCluster;
@@ -14,7 +15,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** The translation of Karmada's Clusters into MemberClusters and their credentials. */
 final class Clusters {
@@ -34,25 +34,25 @@ final class Clusters {
                 continue;
             }
             Optional<SourceField> secret = findSecret(spec.get("secretRef"), input);
-            secret.ifPresentOrElse(
-                    found -> {
-                        replaced.add(found);
-                        found.unneeded(
-                                "becomes Secret "
-                                        + Namespace.SYSTEM
-                                        + "/"
-                                        + secretName(cluster)
-                                        + "; its token is that of Karmada's ServiceAccount, so run "
-                                        + join
-                                        + " before you remove Karmada");
-                        migration.add(credentials(cluster, found.object()), cluster);
-                    },
-                    () ->
-                            spec.get("secretRef")
-                                    .lost(
-                                            "names no Secret of the input; the member is not Ready"
-                                                    + " until you run "
-                                                    + join));
+            if (secret.isPresent()) {
+                SourceField found = secret.get();
+                replaced.add(found);
+                found.unneeded(
+                        "becomes Secret "
+                                + Namespace.SYSTEM
+                                + "/"
+                                + secretName(cluster)
+                                + "; its token is that of Karmada's ServiceAccount, so run "
+                                + join
+                                + " before you remove Karmada");
+                migration.add(credentials(cluster, found.object()), cluster);
+            } else {
+                spec.get("secretRef")
+                        .lost(
+                                "names no Secret of the input; the member is not Ready"
+                                        + " until you run "
+                                        + join);
+            }
             migration.add(member(cluster), cluster);
         }
         return replaced;
@@ -88,7 +88,7 @@ final class Clusters {
     private static Document member(SourceField cluster) {
         SourceField source = cluster.get("spec");
         ObjectNode member =
-                KarmadaMigration.counterpart(
+                ExportedObjects.counterpart(
                         cluster, KarmadaMigration.PORTOLAN_VERSION, MemberCluster.KIND);
         ObjectNode spec = member.putObject("spec");
         if (source.get("apiEndpoint").isSet()) {
@@ -112,12 +112,10 @@ final class Clusters {
             source.get("insecureSkipTLSVerification")
                     .lost("Portolan always verifies the member's certificate");
         }
-        Stream.of("proxyURL", "proxyHeader")
-                .forEach(name ->
-                        source.get(name)
-                                .lostIfSet(
-                                        "join a member that you cannot reach directly in pull"
-                                                + " mode"));
+        for (String name : List.of("proxyURL", "proxyHeader")) {
+            source.get(name)
+                    .lostIfSet("join a member that you cannot reach directly in pull" + " mode");
+        }
         return Document.wrap(member);
     }
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.compat.migrate.SourceField;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.override.ImageOverride;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -103,7 +104,7 @@ final class ContainerOverriders {
 
     /** Returns the containers of the templates that Karmada would change. */
     private static List<JsonNode> containers(SourceField overrider, List<Document> selected) {
-        String path = overrider.get("predicate").get("path").text();
+        String path = overrider.get("predicate", "path").text();
         if (path.isEmpty()) {
             return selected.stream()
                     .filter(object -> KINDS.contains(object.kind()))
@@ -171,10 +172,7 @@ final class ContainerOverriders {
             SourceField overriders, List<Document> selected) {
         Map<Document, ArrayNode> patches = new LinkedHashMap<>();
         Map<Document, ObjectNode> copies = new HashMap<>();
-        for (SourceField overrider : overriders.items()) {
-            if (Overriders.operator(overrider, "add", "remove").isEmpty()) {
-                continue;
-            }
+        for (SourceField overrider : Overriders.withOperator(overriders, "add", "remove")) {
             String name = overrider.get("containerName").text();
             boolean found = false;
             for (Document object :
@@ -209,9 +207,7 @@ final class ContainerOverriders {
     private static void patchCommand(
             SourceField overrider, ObjectNode container, String path, ArrayNode patch) {
         List<String> values = overrider.get("value").texts();
-        List<String> command =
-                new ArrayList<>(
-                        container.path("command").valueStream().map(JsonNode::asText).toList());
+        List<String> command = new ArrayList<>(ObjectFields.strings(container.path("command")));
         boolean adds = overrider.get("operator").text().equals("add");
         boolean appends = adds && !command.isEmpty();
         if (adds) {
@@ -220,25 +216,20 @@ final class ContainerOverriders {
             command.removeAll(values);
         }
         container.set("command", Json.array(command));
-        patch.addObject()
-                .put("op", "test")
-                .put("path", path + "/name")
-                .set("value", container.get("name"));
+        addOperation(patch, "test", path + "/name").set("value", container.get("name"));
         if (appends) {
-            values.forEach(value ->
-                    patch.addObject()
-                            .put("op", "add")
-                            .put("path", path + "/command/-")
-                            .put("value", value));
+            values.forEach(
+                    value -> addOperation(patch, "add", path + "/command/-").put("value", value));
         } else {
-            patch.addObject()
-                    .put("op", "add")
-                    .put("path", path + "/command")
-                    .set("value", Json.array(command));
+            addOperation(patch, "add", path + "/command").set("value", Json.array(command));
         }
         overrider.changed(
                 appends
                         ? "now applies only to the workloads of the input"
                         : "now sets the whole command, and only of the workloads of the input");
+    }
+
+    private static ObjectNode addOperation(ArrayNode patch, String op, String path) {
+        return patch.addObject().put("op", op).put("path", path);
     }
 }

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Translates Karmada's objects, and passes all others through. */
 public final class KarmadaMigration {
@@ -97,8 +96,8 @@ public final class KarmadaMigration {
             return;
         }
         for (String field : List.of("labels", "annotations")) {
-            TEMPLATE_KEYS.forEach((key, advice) ->
-                    template.get("metadata").get(field).get(key).lostIfSet(advice));
+            TEMPLATE_KEYS.forEach(
+                    (key, advice) -> template.get("metadata", field).get(key).lostIfSet(advice));
         }
         if (template.object().kind().equals("HorizontalPodAutoscaler")) {
             migration.add(Autoscalers.perMember(template), template);
@@ -107,15 +106,12 @@ public final class KarmadaMigration {
         }
     }
 
-    static ObjectNode counterpart(SourceField source, String apiVersion, String kind) {
-        return ExportedObjects.counterpart(source.object(), apiVersion, kind);
-    }
-
     private static Optional<Document> quota(SourceField source) {
-        ObjectNode quota = counterpart(source, PORTOLAN_VERSION, PlacementQuota.KIND);
+        ObjectNode quota =
+                ExportedObjects.counterpart(source, PORTOLAN_VERSION, PlacementQuota.KIND);
         ObjectNode spec = quota.putObject("spec");
-        hardLimits(source.get("spec").get("overall")).ifPresent(hard -> spec.set("hard", hard));
-        for (SourceField assignment : source.get("spec").get("staticAssignments").items()) {
+        hardLimits(source.get("spec", "overall")).ifPresent(hard -> spec.set("hard", hard));
+        for (SourceField assignment : source.get("spec", "staticAssignments").items()) {
             String cluster = assignment.get("clusterName").text();
             hardLimits(assignment.get("hard"))
                     .ifPresent(hard -> {
@@ -146,15 +142,13 @@ public final class KarmadaMigration {
     }
 
     private static Document rebalance(SourceField source) {
-        source.get("spec")
-                .get("workloads")
+        source.get("spec", "workloads")
                 .unneeded(
                         "a Rebalance considers all workloads, and moves none whose policy has"
                                 + " replicas.avoidDisruption");
-        source.get("spec")
-                .get("ttlSecondsAfterFinished")
+        source.get("spec", "ttlSecondsAfterFinished")
                 .lostIfSet("a Rebalance stays until you delete it");
-        ObjectNode rebalance = counterpart(source, PORTOLAN_VERSION, "Rebalance");
+        ObjectNode rebalance = ExportedObjects.counterpart(source, PORTOLAN_VERSION, "Rebalance");
         rebalance.putObject("spec");
         return Document.wrap(rebalance);
     }
@@ -173,18 +167,16 @@ public final class KarmadaMigration {
             }
         }
         spec.get("ports").lostIfSet("Portolan exports all ports of the Service");
-        Stream.of("providerClusters", "serviceProvisionClusters")
-                .forEach(name ->
-                        spec.get(name).lostIfSet("every member that has the Service exports it"));
-        Stream.of("consumerClusters", "serviceConsumptionClusters", "range")
-                .forEach(name ->
-                        spec.get(name)
-                                .lostIfSet(
-                                        "every member that has the namespace imports the Service"));
+        for (String name : List.of("providerClusters", "serviceProvisionClusters")) {
+            spec.get(name).lostIfSet("every member that has the Service exports it");
+        }
+        for (String name : List.of("consumerClusters", "serviceConsumptionClusters", "range")) {
+            spec.get(name).lostIfSet("every member that has the namespace imports the Service");
+        }
         return crossCluster
                 ? Optional.of(
                         Document.wrap(
-                                counterpart(
+                                ExportedObjects.counterpart(
                                         source,
                                         ResourceType.MCS_GROUP + "/v1alpha1",
                                         "ServiceExport")))

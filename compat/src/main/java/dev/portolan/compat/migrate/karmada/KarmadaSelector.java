@@ -30,7 +30,7 @@ record KarmadaSelector(Namespace namespace, ResourceSelector selector) {
     /** Reads a policy's {@code resourceSelectors}. An invalid entry is reported and left out. */
     static List<KarmadaSelector> allOf(SourceField policy) {
         Namespace scope = KarmadaInput.scopeOf(policy);
-        return policy.get("spec").get("resourceSelectors").items().stream()
+        return policy.get("spec", "resourceSelectors").items().stream()
                 .flatMap(field -> read(field, scope).stream())
                 .toList();
     }

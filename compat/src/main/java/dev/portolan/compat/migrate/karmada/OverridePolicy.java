@@ -72,12 +72,12 @@ final class OverridePolicy {
                         : input.selectedBy(selectors);
         List<SourceField> written = spec.get("overrideRules").items();
         if (!written.isEmpty()) {
-            Stream.of("targetCluster", "overriders")
-                    .forEach(name ->
-                            spec.get(name)
-                                    .unneeded(
-                                            "is left out, because Karmada ignores it beside"
-                                                    + " overrideRules"));
+            for (String name : List.of("targetCluster", "overriders")) {
+                spec.get(name)
+                        .unneeded(
+                                "is left out, because Karmada ignores it beside"
+                                        + " overrideRules");
+            }
         }
         for (SourceField rule : written.isEmpty() ? List.of(spec) : written) {
             rules.addAll(Overriders.translate(rule, selected));
@@ -119,8 +119,7 @@ final class OverridePolicy {
             policy.used = true;
             if (matching.size() > 1 && policy.specificities(placed).size() > 1) {
                 policy.source
-                        .get("spec")
-                        .get("resourceSelectors")
+                        .get("spec", "resourceSelectors")
                         .changed(
                                 "Karmada orders override policies for each object; this one now has"
                                         + " the position of its most specific selector for all"
@@ -197,7 +196,7 @@ final class OverridePolicy {
         if (rule.get("jsonPatch") instanceof ArrayNode patch) {
             patch.removeIf(operation -> operation.path("path").asText().equals("/spec/replicas"));
         }
-        source.get("overriders").get("plaintext").items().stream()
+        source.get("overriders", "plaintext").items().stream()
                 .filter(operation -> operation.get("path").text().equals("/spec/replicas"))
                 .forEach(operation ->
                         operation.lost(

@@ -93,6 +93,13 @@ final class Overriders {
         return Optional.empty();
     }
 
+    /** Returns the overriders whose operator is allowed, and reports the others. */
+    static List<SourceField> withOperator(SourceField overriders, String... allowed) {
+        return overriders.items().stream()
+                .filter(overrider -> operator(overrider, allowed).isPresent())
+                .toList();
+    }
+
     /** Returns true if Portolan accepts the translation, and otherwise reports the overrider. */
     static boolean isValid(JsonNode translation, Class<?> type, SourceField overrider) {
         try {
@@ -106,17 +113,14 @@ final class Overriders {
 
     private static ArrayNode args(SourceField overriders) {
         ArrayNode args = Json.mapper().createArrayNode();
-        for (SourceField overrider : overriders.items()) {
-            operator(overrider, ADD, REMOVE)
-                    .ifPresent(operator -> {
-                        ObjectNode change =
-                                args.objectNode()
-                                        .put("container", overrider.get("containerName").text());
-                        change.set(operator, Json.array(overrider.get("value").texts()));
-                        if (isValid(change, ArgsOverride.class, overrider)) {
-                            args.add(change);
-                        }
-                    });
+        for (SourceField overrider : withOperator(overriders, ADD, REMOVE)) {
+            String operator = overrider.get("operator").text();
+            ObjectNode change =
+                    args.objectNode().put("container", overrider.get("containerName").text());
+            change.set(operator, Json.array(overrider.get("value").texts()));
+            if (isValid(change, ArgsOverride.class, overrider)) {
+                args.add(change);
+            }
         }
         return args;
     }
@@ -125,34 +129,26 @@ final class Overriders {
             SourceField overriders, String field, List<Document> selected) {
         Map<String, String> set = new TreeMap<>();
         Set<String> removed = new TreeSet<>();
-        for (SourceField overrider : overriders.items()) {
-            operator(overrider, ADD, REMOVE, REPLACE)
-                    .ifPresent(operator ->
-                            overrider
-                                    .get("value")
-                                    .entries()
-                                    .forEach((written, value) -> {
-                                        // Earlier releases of Karmada needed the keys escaped as in
-                                        // a JSON pointer.
-                                        String key = written.replace("~1", "/");
-                                        String text = value.text();
-                                        if (!isValid(
-                                                Json.tree(Map.of(REMOVE, List.of(key))),
-                                                MetadataOverride.class,
-                                                value)) {
-                                            return;
-                                        }
-                                        if (operator.equals(REMOVE)) {
-                                            set.remove(key);
-                                            removed.add(key);
-                                        } else if (operator.equals(ADD)
-                                                || set.containsKey(key)
-                                                || (!removed.contains(key)
-                                                        && mayHaveKey(
-                                                                value, field, key, selected))) {
-                                            set.put(key, text);
-                                        }
-                                    }));
+        for (SourceField overrider : withOperator(overriders, ADD, REMOVE, REPLACE)) {
+            String operator = overrider.get("operator").text();
+            for (var entry : overrider.get("value").entries().entrySet()) {
+                SourceField value = entry.getValue();
+                // Earlier releases of Karmada needed the keys escaped as in a JSON pointer.
+                String key = entry.getKey().replace("~1", "/");
+                String text = value.text();
+                if (!isValid(
+                        Json.tree(Map.of(REMOVE, List.of(key))), MetadataOverride.class, value)) {
+                    continue;
+                }
+                if (operator.equals(REMOVE)) {
+                    set.remove(key);
+                    removed.add(key);
+                } else if (operator.equals(ADD)
+                        || set.containsKey(key)
+                        || (!removed.contains(key) && mayHaveKey(value, field, key, selected))) {
+                    set.put(key, text);
+                }
+            }
         }
         ObjectNode change = Json.mapper().createObjectNode();
         setUnlessEmpty(change, "set", Json.tree(set));
@@ -184,22 +180,20 @@ final class Overriders {
                 overriders.isSet()
                         ? selected.stream().map(Overriders::patchTarget).toList()
                         : List.of();
-        for (SourceField overrider : overriders.items()) {
-            operator(overrider, ADD, REMOVE, REPLACE)
-                    .ifPresent(operator -> {
-                        ObjectNode operation =
-                                patch.objectNode()
-                                        .put("op", operator)
-                                        .put("path", overrider.get("path").text());
-                        JsonNode value = overrider.get("value").take();
-                        if (!operator.equals(REMOVE) && !value.isMissingNode()) {
-                            operation.set("value", value);
-                        }
-                        if (isValid(operation, PatchOperation.class, overrider)) {
-                            copies.forEach(copy -> tryOut(operation, copy, overrider));
-                            patch.add(operation);
-                        }
-                    });
+        for (SourceField overrider : withOperator(overriders, ADD, REMOVE, REPLACE)) {
+            String operator = overrider.get("operator").text();
+            ObjectNode operation =
+                    patch.objectNode()
+                            .put("op", operator)
+                            .put("path", overrider.get("path").text());
+            JsonNode value = overrider.get("value").take();
+            if (!operator.equals(REMOVE) && !value.isMissingNode()) {
+                operation.set("value", value);
+            }
+            if (isValid(operation, PatchOperation.class, overrider)) {
+                copies.forEach(copy -> tryOut(operation, copy, overrider));
+                patch.add(operation);
+            }
         }
         return patch;
     }

@@ -227,7 +227,7 @@ final class PlacementRules {
 
     /** Karmada groups workloads by their value of a label, and Portolan needs that value. */
     private void addWorkloadAffinity(String name, String target, List<Document> selected) {
-        SourceField term = placement.get("workloadAffinity").get(name);
+        SourceField term = placement.get("workloadAffinity", name);
         String key = term.get("groupByLabelKey").text();
         if (key.isEmpty()) {
             return;

@@ -2,6 +2,7 @@ package dev.portolan.compat.migrate.karmada;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.compat.migrate.ExportedObjects;
 import dev.portolan.compat.migrate.Migration;
 import dev.portolan.compat.migrate.SourceField;
 import dev.portolan.model.policy.PlacementPolicy;
@@ -109,7 +110,7 @@ final class PropagationPolicies {
 
     /** Leaves the last digit for the specificity, which breaks ties in Karmada. */
     private static int basePriority(SourceField source) {
-        SourceField field = source.get("spec").get("priority");
+        SourceField field = source.get("spec", "priority");
         int priority = Math.clamp(field.number(), -MAX_PRIORITY, MAX_PRIORITY);
         if (priority != field.number()) {
             field.lost("is out of range, and counts as " + priority);
@@ -151,14 +152,13 @@ final class PropagationPolicies {
         String kind =
                 part.namespace().isNone() ? PlacementPolicy.CLUSTER_KIND : PlacementPolicy.KIND;
         ObjectNode policy =
-                KarmadaMigration.counterpart(source, KarmadaMigration.PORTOLAN_VERSION, kind);
+                ExportedObjects.counterpart(source, KarmadaMigration.PORTOLAN_VERSION, kind);
         ObjectNode metadata = policy.withObjectProperty("metadata");
         if (KarmadaInput.scopeOf(source).isNone()) {
             metadata.remove("namespace");
             if (!part.namespace().isNone()) {
                 metadata.put("namespace", part.namespace().name());
-                source.get("spec")
-                        .get("resourceSelectors")
+                source.get("spec", "resourceSelectors")
                         .changed(
                                 "the namespace "
                                         + part.namespace()
@@ -181,8 +181,8 @@ final class PropagationPolicies {
     }
 
     private static void addPropagation(SourceField spec, ObjectNode rules) {
-        SourceField someClusters = spec.get("suspension").get("dispatchingOnClusters");
-        if (spec.get("suspension").get("dispatching").isTrue() || someClusters.isSet()) {
+        SourceField someClusters = spec.get("suspension", "dispatchingOnClusters");
+        if (spec.get("suspension", "dispatching").isTrue() || someClusters.isSet()) {
             rules.withObjectProperty("propagation").put("suspend", true);
         }
         someClusters.lostIfSet(
@@ -197,8 +197,7 @@ final class PropagationPolicies {
             SourceField spec, List<KarmadaSelector> selectors, ObjectNode rules) {
         if (rules.has("replicas")
                 && selectors.stream().anyMatch(selector -> selector.kind().equals("Job"))) {
-            spec.get("placement")
-                    .get("replicaScheduling")
+            spec.get("placement", "replicaScheduling")
                     .changed(
                             "Portolan runs a Job whole in one member, where Karmada divides its"
                                     + " pods");
@@ -278,13 +277,11 @@ final class PropagationPolicies {
                 .lostIfSet(
                         "Portolan moves the replicas that a member refuses or keeps pending for"
                                 + " five minutes, but not those that start and are unhealthy");
-        failover.get("cluster")
-                .get("statePreservation")
+        failover.get("cluster", "statePreservation")
                 .lostIfSet("Portolan passes no status on to the next member");
         if (!Set.of("", "Gracefully", "Graciously")
-                .contains(failover.get("cluster").get("purgeMode").text())) {
-            failover.get("cluster")
-                    .get("purgeMode")
+                .contains(failover.get("cluster", "purgeMode").text())) {
+            failover.get("cluster", "purgeMode")
                     .lost(
                             "Portolan starts the new replicas first; to rule out two writers, use a"
                                     + " ProtectedApplication");
