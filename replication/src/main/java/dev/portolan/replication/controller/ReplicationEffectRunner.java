@@ -20,6 +20,7 @@ import dev.portolan.model.volume.EpochStore;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.lease.VolumeLease;
 import dev.portolan.replication.recovery.ReplicationEffect;
+import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
 import dev.portolan.replication.view.ApplicationViewReader;
 
 import org.slf4j.Logger;
@@ -62,7 +63,7 @@ final class ReplicationEffectRunner {
                             applySpec(apply, term);
                             yield true;
                         }
-                        case ReplicationEffect.RecordEvent event -> {
+                        case RecordEvent event -> {
                             recordEvent(application, event);
                             yield true;
                         }
@@ -160,7 +161,7 @@ final class ReplicationEffectRunner {
         return outcome instanceof WriteOutcome.Written;
     }
 
-    private void recordEvent(StoredObject application, ReplicationEffect.RecordEvent event) {
+    private void recordEvent(StoredObject application, RecordEvent event) {
         LOG.info(
                 "event=event-recorded application={}/{} reason={} message=\"{}\"",
                 application.key().namespace(),

@@ -3,7 +3,6 @@ package dev.portolan.replication.controller;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication.Status;
-import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationOptions;
 import dev.portolan.replication.operation.OperationDecider;
 import dev.portolan.replication.operation.OperationUpdate;
@@ -156,8 +155,7 @@ public final class ReplicationReconciler {
     private static boolean lagsBehindReplica(GroupView group) {
         return group.primaryStatus()
                 .filter(primary ->
-                        group.volumeGroups().values().stream()
-                                .map(VolumeGroup::status)
+                        group.statuses()
                                 .anyMatch(other ->
                                         other.generationEpoch().equals(primary.generationEpoch())
                                                 && other.generation().value()

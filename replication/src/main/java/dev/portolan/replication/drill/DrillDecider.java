@@ -44,17 +44,13 @@ public final class DrillDecider {
             Instant now) {
         Status status = drill.status();
         if (status.phase() == RecoveryOperation.Phase.Pending) {
-            return Optional.of(
-                    other.map(name ->
-                                    status.failed(
-                                            "Conflict",
-                                            "the drill "
-                                                    + name
-                                                    + " is still running; wait for it, or delete"
-                                                    + " it",
-                                            now))
-                            .or(() -> checkApplication(drill, view, workload, now))
-                            .orElseGet(() -> chooseTarget(drill, view, now)));
+            if (other.isPresent()) {
+                String message =
+                        "the drill " + other.get() + " is still running; wait for it, or delete it";
+                return Optional.of(status.failed("Conflict", message, now));
+            }
+            return checkApplication(drill, view, workload, now)
+                    .or(() -> Optional.of(chooseTarget(drill, view, now)));
         }
         boolean superseded = isMoving(view) || !view.grantedEpochs().equals(status.startEpochs());
         if (status.drill().isPresent()) {
@@ -119,22 +115,18 @@ public final class DrillDecider {
     }
 
     private static Status chooseTarget(RecoveryOperation drill, ApplicationView view, Instant now) {
-        return drill.spec()
-                .target()
-                .or(() -> view.application().defaultTarget(drill.spec().type(), view::isReady))
-                .map(target ->
-                        checkTarget(view, target, now)
-                                .orElseGet(() ->
-                                        Status.started(target, view.grantedEpochs(), now)
-                                                .running(
-                                                        "Started",
-                                                        "starting a copy on " + target,
-                                                        now)))
-                .orElseGet(() ->
-                        Status.PENDING.failed(
-                                "NoTarget",
-                                ProtectedApplication.noDefaultTarget(drill.spec().type()),
-                                now));
+        RecoveryOperation.Type type = drill.spec().type();
+        Optional<ClusterName> target =
+                drill.spec()
+                        .target()
+                        .or(() -> view.application().defaultTarget(type, view::isReady));
+        if (target.isEmpty()) {
+            return Status.PENDING.failed(
+                    "NoTarget", ProtectedApplication.noDefaultTarget(type), now);
+        }
+        Status started = Status.started(target.get(), view.grantedEpochs(), now);
+        return checkTarget(view, target.get(), now)
+                .orElse(started.running("Started", "starting a copy on " + target.get(), now));
     }
 
     private static Optional<Status> checkTarget(

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.policy.LabelSelector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.MessageText;
@@ -204,10 +205,7 @@ public final class DrillProgress {
     /** Returns the most specific reason why a pod is not ready, or empty if it is. */
     private static Optional<String> problem(Document pod) {
         List<JsonNode> conditions = pod.items("status", "conditions");
-        if (conditions.stream()
-                .anyMatch(condition ->
-                        condition.path("type").asText().equals("Ready")
-                                && condition.path("status").asText().equals("True"))) {
+        if (ObjectFields.conditionStatus(pod, "Ready").equals("True")) {
             return Optional.empty();
         }
         Stream<JsonNode> containers =

@@ -66,9 +66,8 @@ public final class ReleaseCheck {
                 .filter(grant ->
                         view.isGrantedTo(grant.primary()) && !grant.floor().equals(Generation.NONE))
                 .filter(grant ->
-                        Optional.ofNullable(surplus.volumeGroups().get(grant.primary()))
-                                .filter(primary ->
-                                        primary.status().host().writer().equals(grant.epoch()))
+                        surplus.primaryStatus()
+                                .filter(primary -> primary.host().writer().equals(grant.epoch()))
                                 .isEmpty())
                 .isPresent();
     }

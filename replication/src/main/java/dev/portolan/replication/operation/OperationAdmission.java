@@ -26,37 +26,35 @@ final class OperationAdmission {
         this.planner = planner;
     }
 
-    private record Rejection(String reason, String message) {}
+    private record Rejection(String reason, String message) {
+        RecoveryOperation.Status toStatus(Instant now) {
+            return RecoveryOperation.Status.PENDING.failed(reason, message, now);
+        }
+    }
 
     /** Returns the operation's first status: Running, or Failed with the reason. */
     RecoveryOperation.Status admit(
             RecoveryContext context, RecoveryOperation.Spec spec, List<GroupDecision> decisions) {
         ApplicationView view = context.view();
         Instant now = context.now().wall();
+        Optional<Rejection> rejection = checkApplication(view, spec);
+        if (rejection.isPresent()) {
+            return rejection.get().toStatus(now);
+        }
+        if (spec.restore().isPresent()) {
+            return RestoreProgress.start(context, spec, decisions);
+        }
         Optional<ClusterName> target =
                 spec.target()
                         .or(() -> view.application().defaultTarget(spec.type(), view::isReady));
-        if (spec.restore().isPresent()) {
-            return checkApplication(view, spec)
-                    .map(rejection ->
-                            RecoveryOperation.Status.PENDING.failed(
-                                    rejection.reason(), rejection.message(), now))
-                    .orElseGet(() -> RestoreProgress.start(context, spec, decisions));
+        if (target.isEmpty()) {
+            String problem = ProtectedApplication.noDefaultTarget(spec.type());
+            return new Rejection("NoTarget", problem + "; set spec.target").toStatus(now);
         }
-        return checkApplication(view, spec)
-                .or(() ->
-                        target.isEmpty()
-                                ? reject(
-                                        "NoTarget",
-                                        ProtectedApplication.noDefaultTarget(spec.type())
-                                                + "; set spec.target")
-                                : checkTarget(context, spec, target.get(), decisions))
-                .map(rejection ->
-                        RecoveryOperation.Status.PENDING.failed(
-                                rejection.reason(), rejection.message(), now))
+        return checkTarget(context, spec, target.get(), decisions)
+                .map(found -> found.toStatus(now))
                 .orElseGet(() ->
-                        RecoveryOperation.Status.started(
-                                target.orElseThrow(), view.grantedEpochs(), now));
+                        RecoveryOperation.Status.started(target.get(), view.grantedEpochs(), now));
     }
 
     private static Optional<Rejection> checkApplication(

@@ -1,7 +1,6 @@
 package dev.portolan.replication.operation;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Obstacle;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.Recovery;
@@ -19,7 +18,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -146,7 +144,10 @@ public final class OperationDecider {
         if (RequestedMove.of(view).isEmpty()) {
             return status.failed(
                     "Aborted",
-                    "the primary did not move to " + target + ": " + grantReasons(decisions),
+                    "the primary did not move to "
+                            + target
+                            + ": "
+                            + GroupDecision.grantReasons(decisions),
                     now);
         }
         if (!view.isReady(target)) {
@@ -212,13 +213,5 @@ public final class OperationDecider {
     private static boolean isResultOf(RecoveryOperation operation, Recovery recovery) {
         Instant end = recovery.startTime().plusSeconds(recovery.durationSeconds().orElse(0L));
         return !end.isBefore(operation.status().startTime().orElseThrow());
-    }
-
-    static String grantReasons(List<GroupDecision> decisions) {
-        return decisions.stream()
-                .flatMap(decision -> decision.grant().stream())
-                .map(Grant::reason)
-                .distinct()
-                .collect(Collectors.joining("; "));
     }
 }

@@ -9,7 +9,6 @@ import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RestorePoint;
-import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.recovery.GrantCause;
 import dev.portolan.replication.recovery.GroupDecision;
@@ -17,12 +16,14 @@ import dev.portolan.replication.recovery.MoveReversal;
 import dev.portolan.replication.recovery.ProtectionPhase;
 import dev.portolan.replication.recovery.RecoveryContext;
 import dev.portolan.replication.recovery.ReplicationEffect;
+import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
 import dev.portolan.replication.recovery.RequestedMove;
 import dev.portolan.replication.recovery.RollbackGrant;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -93,7 +94,7 @@ public final class RecoveryRecorder {
         return after.lastRecovery()
                 .filter(_ -> !after.lastRecovery().equals(before.lastRecovery()))
                 .map(move ->
-                        new ReplicationEffect.RecordEvent(
+                        new RecordEvent(
                                 move.lostAfter().isPresent() ? Severity.Warning : Severity.Normal,
                                 "Recovered",
                                 move.describe()));
@@ -177,8 +178,7 @@ public final class RecoveryRecorder {
                         .flatMap(MemberCluster::lostSince)
                         .orElse(context.now().wall());
         Instant snapshotTime =
-                Optional.ofNullable(group.volumeGroups().get(raise.primary()))
-                        .map(VolumeGroup::status)
+                group.statusOn(raise.primary())
                         .flatMap(copy ->
                                 copy.retained().points().stream()
                                         .filter(held -> held.generation().equals(raise.floor()))
@@ -187,7 +187,7 @@ public final class RecoveryRecorder {
                                         .or(copy::cutTime))
                         .orElse(Instant.EPOCH);
         Epoch replicaEpoch =
-                Optional.ofNullable(group.volumeGroups().get(raise.primary()))
+                group.volumeGroupOn(raise.primary())
                         .map(replica -> replica.status().generationEpoch())
                         .orElse(Epoch.NONE);
         Optional<Long> rpoSeconds =
@@ -228,46 +228,29 @@ public final class RecoveryRecorder {
      * takes no more for any group. Empty if it has lost a later one.
      */
     private static Optional<Instant> lastConfirmedSnapshot(ApplicationView view, Recovery move) {
-        List<Instant> times =
-                view.groups().stream()
-                        .flatMap(group ->
-                                group
-                                        .grant()
-                                        .filter(grant -> grant.primary().equals(move.to()))
-                                        .flatMap(grant ->
-                                                group.primaryStatus()
-                                                        .filter(status ->
-                                                                status.epochSeen()
-                                                                                .equals(
-                                                                                        grant
-                                                                                                .epoch())
-                                                                        && status.generationEpoch()
-                                                                                .next()
-                                                                                .equals(
-                                                                                        grant
-                                                                                                .epoch())
-                                                                        && status.generation()
-                                                                                        .compareTo(
-                                                                                                grant
-                                                                                                        .floor())
-                                                                                >= 0
-                                                                        && status.generation()
-                                                                                        .compareTo(
-                                                                                                status.host()
-                                                                                                        .usedGenerations())
-                                                                                >= 0))
-                                        .flatMap(VolumeGroupStatus::cutTime)
-                                        .stream())
-                        .toList();
+        List<Instant> times = new ArrayList<>();
+        for (GroupView group : view.groups()) {
+            group.primaryStatus()
+                    .filter(_ -> group.grant().orElseThrow().primary().equals(move.to()))
+                    .filter(status -> holdsLastConfirmed(group.grant().orElseThrow(), status))
+                    .flatMap(VolumeGroupStatus::cutTime)
+                    .ifPresent(times::add);
+        }
         return times.stream()
                 .max(Comparator.naturalOrder())
                 .filter(_ -> times.size() == view.groups().size());
     }
 
+    private static boolean holdsLastConfirmed(Grant grant, VolumeGroupStatus primary) {
+        return primary.epochSeen().equals(grant.epoch())
+                && primary.generationEpoch().next().equals(grant.epoch())
+                && primary.generation().compareTo(grant.floor()) >= 0
+                && primary.generation().compareTo(primary.host().usedGenerations()) >= 0;
+    }
+
     private static Recovery withGrants(Recovery move, List<GroupDecision> decisions) {
         Grant newest =
-                decisions.stream()
-                        .flatMap(decision -> decision.grant().stream())
+                GroupDecision.grants(decisions)
                         .max(Comparator.comparing(Grant::epoch))
                         .orElseThrow();
         return move.granted(newest.primary(), newest.epoch(), newest.floor());
@@ -292,11 +275,7 @@ public final class RecoveryRecorder {
     /** Returns the member to which all groups are granted. */
     static Optional<ClusterName> commonPrimary(List<GroupDecision> decisions) {
         List<ClusterName> primaries =
-                decisions.stream()
-                        .flatMap(decision -> decision.grant().stream())
-                        .map(Grant::primary)
-                        .distinct()
-                        .toList();
+                GroupDecision.grants(decisions).map(Grant::primary).distinct().toList();
         return primaries.size() == 1 ? Optional.of(primaries.getFirst()) : Optional.empty();
     }
 

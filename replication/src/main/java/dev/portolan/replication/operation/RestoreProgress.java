@@ -98,7 +98,7 @@ final class RestoreProgress {
                     "Aborted",
                     "the restore was interrupted, and may be undone; check the data before you run"
                             + " it again: "
-                            + OperationDecider.grantReasons(decisions),
+                            + GroupDecision.grantReasons(decisions),
                     now);
         }
         List<GroupView> pending =

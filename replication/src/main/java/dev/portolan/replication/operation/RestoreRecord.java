@@ -43,8 +43,7 @@ final class RestoreRecord {
      */
     static boolean wasGranted(Recovery record, List<GroupDecision> decisions) {
         return record.type() == RecoveryOperation.Type.Restore
-                && decisions.stream()
-                        .flatMap(decision -> decision.grant().stream())
+                && GroupDecision.grants(decisions)
                         .filter(grant -> grant.epoch().equals(record.epoch()))
                         .flatMap(grant -> RollbackGrant.pointOf(grant.reason()).stream())
                         .anyMatch(point -> point.generation().equals(record.generation()));
@@ -56,32 +55,30 @@ final class RestoreRecord {
      */
     static Optional<Recovery> completed(
             Recovery record, List<GroupDecision> decisions, Instant now) {
-        return decisions.stream()
-                .flatMap(decision -> decision.grant().stream())
+        return GroupDecision.grants(decisions)
                 .filter(grant -> RollbackGrant.pointOf(grant.reason()).isPresent())
                 // A group that was not rolled back now may still have the grant of an earlier
                 // Restore.
                 .filter(grant -> record.lostAfter().filter(point(grant).time()::isBefore).isEmpty())
                 .min(Comparator.comparing(grant -> point(grant).time()))
-                .map(grant ->
-                        Recovery.started(
-                                        RecoveryOperation.Type.Restore,
-                                        grant.primary(),
-                                        grant.primary(),
-                                        record.startTime())
-                                .granted(grant.primary(), grant.epoch(), point(grant).generation())
-                                // Another group may have fallen back to an even older generation.
-                                .rolledBack(
-                                        record.lostAfter()
-                                                .filter(time ->
-                                                        record.type()
-                                                                        == RecoveryOperation.Type
-                                                                                .Failover
-                                                                && time.isBefore(
-                                                                        point(grant).time()))
-                                                .orElse(point(grant).time()))
-                                .fencedAt(record.lostUntil().orElse(now))
-                                .completedAt(now));
+                .map(grant -> completed(record, grant, now));
+    }
+
+    private static Recovery completed(Recovery record, Grant grant, Instant now) {
+        RestorePoint point = point(grant);
+        ClusterName primary = grant.primary();
+        // Another group may have fallen back to an even older generation.
+        Instant lostAfter =
+                record.lostAfter()
+                        .filter(_ -> record.type() == RecoveryOperation.Type.Failover)
+                        .filter(point.time()::isAfter)
+                        .orElse(point.time());
+        return Recovery.started(
+                        RecoveryOperation.Type.Restore, primary, primary, record.startTime())
+                .granted(primary, grant.epoch(), point.generation())
+                .rolledBack(lostAfter)
+                .fencedAt(record.lostUntil().orElse(now))
+                .completedAt(now);
     }
 
     /**

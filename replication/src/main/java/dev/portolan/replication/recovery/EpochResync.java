@@ -1,12 +1,13 @@
 package dev.portolan.replication.recovery;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.Spec;
+import dev.portolan.model.volume.VolumeGroupStatus;
+import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -52,8 +53,9 @@ final class EpochResync {
                         .max(Comparator.comparing(Spec::epoch))
                         .filter(newest -> newest.epoch().compareTo(grant.epoch()) > 0);
         Epoch highestSeen =
-                state.group().volumeGroups().values().stream()
-                        .map(volumeGroup -> volumeGroup.status().epochSeen())
+                state.group()
+                        .statuses()
+                        .map(VolumeGroupStatus::epochSeen)
                         .max(Comparator.naturalOrder())
                         .orElse(Epoch.NONE);
         if (newestSpec.isPresent()) {
@@ -65,7 +67,7 @@ final class EpochResync {
     }
 
     private static Optional<ClusterName> firstUnreachableMember(GroupState state) {
-        return state.context().view().members().keySet().stream()
+        return state.view().members().keySet().stream()
                 .filter(member -> !state.group().reachable().contains(member))
                 .min(Comparator.naturalOrder());
     }
@@ -109,7 +111,7 @@ final class EpochResync {
             effects.add(
                     new ReplicationEffect.RaiseEpoch(grant.group(), epoch, primary, floor, reason));
         }
-        effects.add(new ReplicationEffect.RecordEvent(Severity.Normal, "WriterFoundAgain", reason));
+        effects.add(RecordEvent.normal("WriterFoundAgain", reason));
         return state.unfenced(state.transitionPhase(), reason).prependEffects(effects);
     }
 }

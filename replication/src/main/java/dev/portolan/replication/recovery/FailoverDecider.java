@@ -2,7 +2,6 @@ package dev.portolan.replication.recovery;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.Recovery;
@@ -10,6 +9,7 @@ import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
+import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 
 import java.time.Duration;
@@ -17,7 +17,6 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -32,23 +31,12 @@ import java.util.stream.Stream;
 final class FailoverDecider {
     private FailoverDecider() {}
 
-    /** A possible new primary and its VolumeGroup object. */
-    private record Candidate(ClusterName member, VolumeGroup volumeGroup) {
-        Candidate(Map.Entry<ClusterName, VolumeGroup> entry) {
-            this(entry.getKey(), entry.getValue());
-        }
-
-        VolumeGroupStatus status() {
-            return volumeGroup.status();
-        }
-    }
-
     /**
      * Returns a decision to wait or to fail over, or empty if the primary is not lost and no
      * RecoveryOperation asks for a failover.
      */
     static Optional<GroupDecision> decideIfPrimaryLost(GroupState state) {
-        return RequestedMove.of(state.context().view())
+        return RequestedMove.of(state.view())
                 .filter(move -> !move.isPlanned() && !move.target().equals(state.grant().primary()))
                 .map(move -> decideRequested(state, move))
                 .or(() ->
@@ -59,15 +47,10 @@ final class FailoverDecider {
 
     /** Fails over to an operation's target. The policy's delay and lag limit do not apply. */
     private static GroupDecision decideRequested(GroupState state, RequestedMove move) {
-        return state.volumeGroupOn(move.target())
-                .filter(replica -> replica.status().epochSeen().equals(state.grant().epoch()))
-                .filter(_ -> state.hasUsableGeneration(move.target()))
-                .map(replica ->
-                        failOver(
-                                state,
-                                new Candidate(move.target(), replica),
-                                "requested by " + move.operation().orElseThrow()))
-                .orElseGet(() -> waiting(state, move.target() + " reports no complete generation"));
+        ClusterName target = move.target();
+        return state.group().confirmedOn(target).isPresent() && state.hasUsableGeneration(target)
+                ? failOver(state, target, "requested by " + move.operation().orElseThrow())
+                : waiting(state, target + " reports no complete generation");
     }
 
     private static GroupDecision decide(GroupState state, Duration observedUptime) {
@@ -91,70 +74,61 @@ final class FailoverDecider {
         if (turn.isPresent()) {
             return waiting(state, problem + "; " + turn.get());
         }
-        return selectSuccessor(state, lostAt)
-                .map(candidate ->
-                        failOver(
-                                state,
-                                candidate,
-                                state.grant().primary()
-                                        + " has not been ready for "
-                                        + formatSeconds(outage)))
-                .orElseGet(() ->
-                        waiting(
-                                state,
-                                problem
-                                        + ", and no ready member holds a complete generation"
-                                        + (context.view().groups().size() > 1
-                                                ? " of every group"
-                                                : "")
-                                        + autoFailover
-                                                .maxLagDuration()
-                                                .map(maxLag ->
-                                                        " at most "
-                                                                + formatSeconds(maxLag)
-                                                                + " behind")
-                                                .orElse("")
-                                        + barriers(state)));
+        Optional<ClusterName> successor = selectSuccessor(state, lostAt);
+        if (successor.isPresent()) {
+            String cause =
+                    state.grant().primary() + " has not been ready for " + formatSeconds(outage);
+            return failOver(state, successor.get(), cause);
+        }
+        return waiting(
+                state,
+                problem
+                        + ", and no ready member holds a complete generation"
+                        + (context.view().groups().size() > 1 ? " of every group" : "")
+                        + autoFailover
+                                .maxLagDuration()
+                                .map(maxLag -> " at most " + formatSeconds(maxLag) + " behind")
+                                .orElse("")
+                        + barriers(state));
     }
 
     private static String barriers(GroupState state) {
         return state.group().volumeGroups().keySet().stream()
                 .sorted()
-                .flatMap(member -> state.context().view().barrierTo(member).stream())
+                .flatMap(member -> state.view().barrierTo(member).stream())
                 .map(reason -> " and may run the workload; " + reason)
                 .findFirst()
                 .orElse("");
     }
 
-    private static GroupDecision failOver(GroupState state, Candidate candidate, String cause) {
-        return state.stopIfUnfenceable().orElseGet(() -> raiseEpoch(state, candidate, cause));
+    private static GroupDecision failOver(GroupState state, ClusterName member, String cause) {
+        return state.stopIfUnfenceable().orElseGet(() -> raiseEpoch(state, member, cause));
     }
 
-    private static GroupDecision raiseEpoch(GroupState state, Candidate candidate, String cause) {
-        Optional<RestorePoint> earlier =
-                RollbackDecider.pointBeforeRestore(state, candidate.member());
-        Generation floor =
-                earlier.map(RestorePoint::generation).orElse(candidate.status().generation());
+    private static GroupDecision raiseEpoch(GroupState state, ClusterName member, String cause) {
+        VolumeGroupStatus copy = state.group().statusOn(member).orElseThrow();
+        Optional<RestorePoint> earlier = RollbackDecider.pointBeforeRestore(state, member);
+        Generation floor = earlier.map(RestorePoint::generation).orElse(copy.generation());
         String reason =
                 GrantCause.FAILOVER.formatReason(
                         cause
                                 + "; "
-                                + candidate.member()
+                                + member
                                 + " resumes from generation "
                                 + floor
                                 + earlier.map(RestorePoint::time)
-                                        .or(candidate.status()::cutTime)
+                                        .or(copy::cutTime)
                                         .map(time ->
                                                 "; "
                                                         + Recovery.describeOpenLoss(
                                                                 time, state.grant().primary()))
                                         .orElse(""));
         return state.raiseEpoch(
-                candidate.member(),
+                member,
                 floor,
                 reason,
                 ProtectionPhase.FailingOver,
-                new ReplicationEffect.RecordEvent(Severity.Warning, "FailoverStarted", reason));
+                RecordEvent.warning("FailoverStarted", reason));
     }
 
     /**
@@ -162,47 +136,42 @@ final class FailoverDecider {
      * The order is the same for each group, so that they never part: the most groups already
      * granted, then no obstacle, then the latest snapshot of the stalest group, then the name.
      */
-    private static Optional<Candidate> selectSuccessor(GroupState state, Instant lostAt) {
+    private static Optional<ClusterName> selectSuccessor(GroupState state, Instant lostAt) {
         RecoveryContext context = state.context();
-        List<Candidate> able =
-                state.group().volumeGroups().entrySet().stream()
-                        .map(Candidate::new)
-                        .filter(candidate -> !candidate.member().equals(state.grant().primary()))
-                        .filter(candidate -> context.view().isReady(candidate.member()))
-                        .filter(candidate ->
-                                groupsToMove(context, candidate.member())
+        List<ClusterName> able =
+                state.group().volumeGroups().keySet().stream()
+                        .filter(member -> !member.equals(state.grant().primary()))
+                        .filter(member -> context.view().isReady(member))
+                        .filter(member ->
+                                groupsToMove(context, member)
                                         .allMatch(group ->
-                                                canTakeOver(
-                                                        context,
-                                                        group,
-                                                        candidate.member(),
-                                                        lostAt)))
+                                                canTakeOver(context, group, member, lostAt)))
                         .toList();
         // A former replica keeps its old snapshots. Starting from those would delete the newer ones
         // everywhere.
         Instant newest =
                 able.stream()
-                        .map(candidate -> stalestSnapshot(context, candidate.member()))
+                        .map(member -> stalestSnapshot(context, member))
                         .max(Comparator.naturalOrder())
                         .orElse(Instant.MIN);
         return able.stream()
-                .filter(candidate ->
-                        Duration.between(stalestSnapshot(context, candidate.member()), newest)
+                .filter(member ->
+                        Duration.between(stalestSnapshot(context, member), newest)
                                         .compareTo(context.tolerableLag())
                                 <= 0)
-                .filter(candidate -> context.view().barrierTo(candidate.member()).isEmpty())
+                .filter(member -> context.view().barrierTo(member).isEmpty())
                 .min(
-                        Comparator.comparingLong((Candidate candidate) ->
-                                        groupsToMove(context, candidate.member()).count())
-                                .thenComparing(candidate ->
-                                        context.view().obstacleOn(candidate.member()).isPresent()
+                        Comparator.comparingLong((ClusterName member) ->
+                                        groupsToMove(context, member).count())
+                                .thenComparing(member ->
+                                        context.view().obstacleOn(member).isPresent()
                                                 || context.view()
-                                                        .reasonNotToRunOn(candidate.member())
+                                                        .reasonNotToRunOn(member)
                                                         .isPresent())
                                 .thenComparing(
-                                        candidate -> stalestSnapshot(context, candidate.member()),
+                                        member -> stalestSnapshot(context, member),
                                         Comparator.reverseOrder())
-                                .thenComparing(Candidate::member));
+                                .thenComparing(Comparator.naturalOrder()));
     }
 
     private static Stream<GroupView> groupsToMove(RecoveryContext context, ClusterName to) {
@@ -219,26 +188,25 @@ final class FailoverDecider {
                 // An older status may name a generation that the member has since replaced.
                 && replica.status().epochSeen().equals(grant.epoch())
                 && GenerationLineage.contains(grant, replica.status())
-                && isFreshEnough(context, new Candidate(member, replica), lostAt);
+                && isFreshEnough(context, replica, lostAt);
     }
 
     private static Instant stalestSnapshot(RecoveryContext context, ClusterName member) {
         return groupsToMove(context, member)
                 .map(group ->
-                        Optional.ofNullable(group.volumeGroups().get(member))
-                                .flatMap(replica -> replica.status().cutTime())
+                        group.statusOn(member)
+                                .flatMap(VolumeGroupStatus::cutTime)
                                 .orElse(Instant.MIN))
                 .min(Comparator.naturalOrder())
                 .orElse(Instant.MAX);
     }
 
     private static boolean isFreshEnough(
-            RecoveryContext context, Candidate candidate, Instant lostAt) {
+            RecoveryContext context, VolumeGroup replica, Instant lostAt) {
         return context.policy()
                 .autoFailover()
                 .maxLagDuration()
-                .map(maxLag ->
-                        GroupState.lagAt(candidate.volumeGroup(), lostAt).compareTo(maxLag) <= 0)
+                .map(maxLag -> GroupState.lagAt(replica, lostAt).compareTo(maxLag) <= 0)
                 .orElse(true);
     }
 

@@ -1,7 +1,7 @@
 package dev.portolan.replication.recovery;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.control.EventSink.Severity;
+import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.Recovery;
@@ -9,6 +9,7 @@ import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
+import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 
@@ -34,38 +35,33 @@ public final class FallbackDecider {
      * must start from.
      */
     public static Optional<String> damage(GroupView group) {
-        return group.grant()
-                .flatMap(grant -> {
-                    Optional<Generation> rollback =
-                            RollbackGrant.pointOf(grant.reason()).map(RestorePoint::generation);
-                    return Optional.ofNullable(group.volumeGroups().get(grant.primary()))
-                            .filter(primary -> primary.spec().role() == VolumeGroup.Role.Primary)
-                            .map(VolumeGroup::status)
-                            .filter(status ->
-                                    status.epochSeen().equals(grant.epoch())
-                                            && !status.writable()
-                                            && !status.host().writer().equals(grant.epoch()))
-                            .filter(status ->
-                                    rollback.map(point -> !status.retained().holds(point))
-                                            // The writer of the previous epoch goes on from its
-                                            // volumes.
-                                            .orElseGet(() ->
-                                                    !status.host()
-                                                                    .writer()
-                                                                    .next()
-                                                                    .equals(grant.epoch())
-                                                            && status.generation()
-                                                                            .compareTo(
-                                                                                    grant.floor())
-                                                                    < 0))
-                            .map(_ ->
-                                    "generation "
-                                            + rollback.orElse(grant.floor())
-                                            + " of group "
-                                            + group.name().group()
-                                            + " is damaged or missing on "
-                                            + grant.primary());
-                });
+        Optional<VolumeGroupStatus> reported =
+                group.grant()
+                        .flatMap(grant -> group.confirmedOn(grant.primary()))
+                        .filter(primary -> primary.spec().role() == VolumeGroup.Role.Primary)
+                        .map(VolumeGroup::status);
+        return reported.flatMap(status -> damage(group.grant().orElseThrow(), status));
+    }
+
+    private static Optional<String> damage(Grant grant, VolumeGroupStatus primary) {
+        Epoch writer = primary.host().writer();
+        Optional<Generation> rollback =
+                RollbackGrant.pointOf(grant.reason()).map(RestorePoint::generation);
+        boolean isMissing =
+                rollback.isPresent()
+                        ? !primary.retained().holds(rollback.get())
+                        // The writer of the previous epoch goes on from its volumes.
+                        : !writer.next().equals(grant.epoch())
+                                && primary.generation().compareTo(grant.floor()) < 0;
+        if (primary.writable() || writer.equals(grant.epoch()) || !isMissing) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "generation %s of group %s is damaged or missing on %s"
+                        .formatted(
+                                rollback.orElse(grant.floor()),
+                                grant.group().group(),
+                                grant.primary()));
     }
 
     static Optional<GroupDecision> decideIfGenerationLost(GroupState state) {
@@ -79,7 +75,7 @@ public final class FallbackDecider {
             return waiting(
                     state,
                     damage
-                            + (state.context().view().groups().size() == 1
+                            + (state.view().groups().size() == 1
                                     ? ", and no ready member holds another; bring back a member"
                                             + " that has a copy"
                                     : ", which holds no other; move the application with `portolan"
@@ -115,25 +111,18 @@ public final class FallbackDecider {
         if (source.isPresent()) {
             return waiting(
                     state,
-                    "%s; %s still has all writes; to return there, run: portolan dr failover %s -n %s --to %s"
-                            .formatted(
-                                    damage,
-                                    source.get(),
-                                    grant.group().application(),
-                                    grant.group().namespace(),
-                                    source.get()));
+                    "%s; %s still has all writes; to return there, run: %s"
+                            .formatted(damage, source.get(), state.failoverCommand(source.get())));
         }
         if (exceedsMaxLag(state, best.get().getValue())) {
             return waiting(
                     state,
-                    "%s, and the snapshot of %s on %s exceeds autoFailover.maxLag; to accept that loss, run: portolan dr failover %s -n %s --to %s"
+                    "%s, and the snapshot of %s on %s exceeds autoFailover.maxLag; to accept that loss, run: %s"
                             .formatted(
                                     damage,
                                     copy.cutTime().orElseThrow(),
                                     member,
-                                    grant.group().application(),
-                                    grant.group().namespace(),
-                                    member));
+                                    state.failoverCommand(member)));
         }
         return regrant(
                 state,
@@ -160,7 +149,7 @@ public final class FallbackDecider {
                 .recovery()
                 .filter(_ -> cause == GrantCause.RELOCATE || cause == GrantCause.FAILBACK)
                 .map(Recovery::from)
-                .filter(state.context().view()::isReady);
+                .filter(state.view()::isReady);
     }
 
     /**
@@ -168,7 +157,7 @@ public final class FallbackDecider {
      * state that the volumes once had, and the loss is reported from its time.
      */
     private static Optional<Map.Entry<ClusterName, VolumeGroup>> bestCopy(GroupState state) {
-        ApplicationView view = state.context().view();
+        ApplicationView view = state.view();
         Grant grant = state.grant();
         Duration now = state.context().now().uptime();
         boolean patient =
@@ -225,7 +214,7 @@ public final class FallbackDecider {
                 copy.generation(),
                 reason,
                 phase,
-                new ReplicationEffect.RecordEvent(Severity.Warning, "GenerationDamaged", reason));
+                RecordEvent.warning("GenerationDamaged", reason));
     }
 
     private static GroupDecision waiting(GroupState state, String reason) {

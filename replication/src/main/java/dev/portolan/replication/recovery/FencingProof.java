@@ -208,7 +208,7 @@ record FencingProof(GroupState state, List<Entry> live) {
     }
 
     private static boolean isAttested(GroupState state, LeaseTerms terms) {
-        return state.context().view().attestedStopped().equals(Optional.of(terms.primary()));
+        return state.view().attestedStopped().equals(Optional.of(terms.primary()));
     }
 
     private static Optional<VolumeGroupStatus> statusOf(GroupState state, ClusterName member) {

@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The result of reconciling one volume group.
@@ -70,14 +72,7 @@ public record GroupDecision(
         }
 
         WaitTimers forEpoch(long newEpoch) {
-            return newEpoch == epoch
-                    ? this
-                    : new WaitTimers(
-                            newEpoch,
-                            Optional.empty(),
-                            Optional.empty(),
-                            Optional.empty(),
-                            closedSince);
+            return newEpoch == epoch ? this : NONE.withEpoch(newEpoch).withClosedSince(closedSince);
         }
 
         WaitTimers markGranted(Duration uptime) {
@@ -104,5 +99,18 @@ public record GroupDecision(
         List<ReplicationEffect> all = new ArrayList<>(first);
         all.addAll(effects);
         return withEffects(all);
+    }
+
+    GroupDecision prependEffects(ReplicationEffect... first) {
+        return prependEffects(List.of(first));
+    }
+
+    public static Stream<Grant> grants(List<GroupDecision> decisions) {
+        return decisions.stream().flatMap(decision -> decision.grant().stream());
+    }
+
+    /** Returns the distinct reasons of the decisions' grants, for a message. */
+    public static String grantReasons(List<GroupDecision> decisions) {
+        return grants(decisions).map(Grant::reason).distinct().collect(Collectors.joining("; "));
     }
 }

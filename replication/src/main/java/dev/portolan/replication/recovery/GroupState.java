@@ -8,6 +8,8 @@ import dev.portolan.model.volume.Obstacle;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.recovery.GroupDecision.WaitTimers;
+import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
+import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 
 import java.time.Duration;
@@ -16,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 
 /**
  * The state of one volume group under its current grant. This is the input of the recovery
@@ -27,6 +30,25 @@ import java.util.function.BinaryOperator;
 record GroupState(RecoveryContext context, GroupView group, Grant grant, WaitTimers timers) {
     GroupState withTimers(WaitTimers next) {
         return new GroupState(context, group, grant, next);
+    }
+
+    ApplicationView view() {
+        return context.view();
+    }
+
+    /**
+     * Returns the states of all the application's groups that have a grant, with this one's timers.
+     */
+    Stream<GroupState> allGroups() {
+        return view().groups().stream()
+                .filter(other -> other.grant().isPresent())
+                .map(other -> new GroupState(context, other, other.grant().orElseThrow(), timers));
+    }
+
+    /** Returns the command that fails the application over to {@code member}, for a message. */
+    String failoverCommand(ClusterName member) {
+        return "portolan dr failover %s -n %s --to %s"
+                .formatted(group.name().application(), group.name().namespace(), member);
     }
 
     /** Returns the primary's VolumeGroup, or empty if it has none or is unreachable. */
@@ -58,7 +80,7 @@ record GroupState(RecoveryContext context, GroupView group, Grant grant, WaitTim
     }
 
     Optional<VolumeGroup> volumeGroupOn(ClusterName member) {
-        return Optional.ofNullable(group.volumeGroups().get(member));
+        return group.volumeGroupOn(member);
     }
 
     /**
@@ -76,8 +98,7 @@ record GroupState(RecoveryContext context, GroupView group, Grant grant, WaitTim
      * floor.
      */
     Generation newestGeneration() {
-        return group.volumeGroups().values().stream()
-                .map(VolumeGroup::status)
+        return group.statuses()
                 .filter(status -> GenerationLineage.contains(grant, status))
                 .map(VolumeGroupStatus::generation)
                 .reduce(grant.floor(), BinaryOperator.maxBy(Comparator.naturalOrder()));
@@ -149,13 +170,12 @@ record GroupState(RecoveryContext context, GroupView group, Grant grant, WaitTim
             Generation floor,
             String reason,
             ProtectionPhase phase,
-            ReplicationEffect.RecordEvent event) {
+            RecordEvent event) {
         return unfenced(phase, reason)
                 .prependEffects(
-                        List.of(
-                                new ReplicationEffect.RaiseEpoch(
-                                        group.name(), grant.epoch(), primary, floor, reason),
-                                event));
+                        new ReplicationEffect.RaiseEpoch(
+                                group.name(), grant.epoch(), primary, floor, reason),
+                        event);
     }
 
     private GroupDecision decision(

@@ -1,12 +1,12 @@
 package dev.portolan.replication.recovery;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.recovery.GroupDecision.WaitTimers;
+import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 
@@ -82,20 +82,18 @@ final class InitialGrantDecider {
                 GrantCause.FIRST.formatReason(primary.get() + ", where the workload was placed");
         return waiting(timers, reason)
                 .prependEffects(
-                        List.of(
-                                new ReplicationEffect.RaiseEpoch(
-                                        group.name(),
-                                        group.released().map(Grant::epoch).orElse(Epoch.NONE),
-                                        primary.get(),
-                                        Generation.NONE,
-                                        reason),
-                                new ReplicationEffect.RecordEvent(
-                                        Severity.Normal,
-                                        "PrimaryChosen",
-                                        "the primary of group "
-                                                + group.name().group()
-                                                + " is "
-                                                + primary.get())));
+                        new ReplicationEffect.RaiseEpoch(
+                                group.name(),
+                                group.released().map(Grant::epoch).orElse(Epoch.NONE),
+                                primary.get(),
+                                Generation.NONE,
+                                reason),
+                        RecordEvent.normal(
+                                "PrimaryChosen",
+                                "the primary of group "
+                                        + group.name().group()
+                                        + " is "
+                                        + primary.get()));
     }
 
     private static Optional<String> sharedClaim(ApplicationView view) {

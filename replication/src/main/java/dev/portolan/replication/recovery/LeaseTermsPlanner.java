@@ -141,7 +141,7 @@ final class LeaseTermsPlanner {
      */
     private static List<Target> witnesses(
             GroupState state, List<ClusterName> replicas, List<Target> previous) {
-        ApplicationView view = state.context().view();
+        ApplicationView view = state.view();
         List<Target> witnesses = new ArrayList<>();
         for (ClusterName replica : new TreeSet<>(replicas)) {
             MemberCluster member = view.members().get(replica);

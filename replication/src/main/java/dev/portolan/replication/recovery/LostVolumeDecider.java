@@ -1,12 +1,11 @@
 package dev.portolan.replication.recovery;
 
-import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.Obstacle;
 import dev.portolan.model.volume.RestorePoint;
-import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
+import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -26,15 +25,14 @@ final class LostVolumeDecider {
         Optional<RestorePoint> newest = newestPoint(state);
         if (lost.reason() == Obstacle.Reason.VolumeEmpty
                 && newest.isPresent()
-                && state.context().view().runningOperation().isEmpty()) {
+                && state.view().runningOperation().isEmpty()) {
             RestorePoint point = newest.get();
             return state.raiseEpoch(
                     grant.primary(),
                     point.generation(),
                     RollbackGrant.reason(point),
                     ProtectionPhase.Restoring,
-                    new ReplicationEffect.RecordEvent(
-                            Severity.Warning,
+                    RecordEvent.warning(
                             "VolumeRestored",
                             "%s; restoring generation %s of %s into it"
                                     .formatted(problem, point.generation(), point.time())));
@@ -68,8 +66,8 @@ final class LostVolumeDecider {
                 .filter(VolumeGroupStatus::verified)
                 .flatMap(primary -> primary.retained().points().stream().findFirst())
                 .filter(point ->
-                        state.group().volumeGroups().values().stream()
-                                .map(VolumeGroup::status)
+                        state.group()
+                                .statuses()
                                 .filter(copy -> GenerationLineage.contains(state.grant(), copy))
                                 .allMatch(copy ->
                                         copy.generation().compareTo(point.generation()) <= 0));

@@ -1,13 +1,14 @@
 package dev.portolan.replication.recovery;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.control.EventSink.Severity;
+import dev.portolan.model.resource.Revision;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.lease.VolumeLease;
+import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 
@@ -35,25 +36,20 @@ public final class MoveReversal {
 
     /** Asks the target of a move to step down, if the move is to turn back. */
     static Optional<GroupDecision> tryBegin(GroupState state, VolumeGroupSpecs specs) {
-        ApplicationView view = state.context().view();
-        return reversibleMove(state)
-                .flatMap(move ->
-                        cause(view, move)
-                                .or(() ->
-                                        Optional.of("another group has turned back")
-                                                .filter(_ -> hasBegun(view, move)))
-                                .map(cause -> {
-                                    String reason =
-                                            "returning to " + move.from() + ", because " + cause;
-                                    return state.fenced(ProtectionPhase.FailingBack, reason)
-                                            .prependEffects(
-                                                    List.of(
-                                                            specs.stepDown(),
-                                                            new ReplicationEffect.RecordEvent(
-                                                                    Severity.Warning,
-                                                                    "MoveReversed",
-                                                                    reason)));
-                                }));
+        ApplicationView view = state.view();
+        Optional<Recovery> move = reversibleMove(state);
+        Optional<String> cause = move.flatMap(found -> cause(view, found));
+        if (move.isEmpty() || (cause.isEmpty() && !hasBegun(view, move.get()))) {
+            return Optional.empty();
+        }
+        String reason =
+                "returning to %s, because %s"
+                        .formatted(
+                                move.get().from(), cause.orElse("another group has turned back"));
+        return Optional.of(
+                state.fenced(ProtectionPhase.FailingBack, reason)
+                        .prependEffects(
+                                specs.stepDown(), RecordEvent.warning("MoveReversed", reason)));
     }
 
     /**
@@ -65,7 +61,7 @@ public final class MoveReversal {
      */
     static Optional<GroupDecision> withdrawIfUnconfirmed(FencingProof proof, Duration patience) {
         GroupState state = proof.state();
-        ApplicationView view = state.context().view();
+        ApplicationView view = state.view();
         Grant grant = state.grant();
         boolean unconfirmed =
                 isGrantOfMove(grant)
@@ -79,30 +75,20 @@ public final class MoveReversal {
         boolean overdue =
                 waited.compareTo(patience) >= 0
                         && view.runningOperation().filter(RecoveryOperation::isFailover).isEmpty();
-        return reversibleMove(state)
-                .filter(move -> unconfirmed && (overdue || isRequested(view, move.from())))
-                .flatMap(move ->
-                        state.group()
-                                .lease()
-                                .map(stored ->
-                                        state.fenced(
-                                                        ProtectionPhase.FailingBack,
-                                                        "returning to "
-                                                                + move.from()
-                                                                + ", because "
-                                                                + UNCONFIRMED)
-                                                .prependEffects(
-                                                        List.of(
-                                                                new ReplicationEffect.UpdateLease(
-                                                                        new VolumeLease(
-                                                                                grant.group(),
-                                                                                grant.epoch()
-                                                                                        .next(),
-                                                                                move.from(),
-                                                                                List.of()),
-                                                                        Optional.of(
-                                                                                stored
-                                                                                        .revision()))))));
+        Optional<ClusterName> source =
+                reversibleMove(state)
+                        .map(Recovery::from)
+                        .filter(from -> unconfirmed && (overdue || isRequested(view, from)));
+        Optional<Revision> stored =
+                state.group().lease().map(ApplicationView.ObservedLease::revision);
+        if (source.isEmpty() || stored.isEmpty()) {
+            return Optional.empty();
+        }
+        var lease = new VolumeLease(grant.group(), grant.epoch().next(), source.get(), List.of());
+        String reason = "returning to " + source.get() + ", because " + UNCONFIRMED;
+        return Optional.of(
+                state.fenced(ProtectionPhase.FailingBack, reason)
+                        .prependEffects(new ReplicationEffect.UpdateLease(lease, stored)));
     }
 
     /** Grants the next epoch to a move's source, if the Lease already names both. */
@@ -120,8 +106,7 @@ public final class MoveReversal {
                                 grant.floor(),
                                 reason,
                                 ProtectionPhase.FailingBack,
-                                new ReplicationEffect.RecordEvent(
-                                        Severity.Warning, "MoveReversed", reason)));
+                                RecordEvent.warning("MoveReversed", reason)));
     }
 
     private static boolean isGrantOfMove(Grant grant) {
@@ -134,7 +119,7 @@ public final class MoveReversal {
      * back.
      */
     private static Optional<Recovery> reversibleMove(GroupState state) {
-        ApplicationView view = state.context().view();
+        ApplicationView view = state.view();
         return unfinishedMove(view)
                 .filter(move ->
                         move.to().equals(state.grant().primary())
@@ -147,7 +132,7 @@ public final class MoveReversal {
 
     /** Returns the move that takes the application back, once a group has begun it. */
     static Optional<RequestedMove> inProgress(GroupState state) {
-        ApplicationView view = state.context().view();
+        ApplicationView view = state.view();
         return unfinishedMove(view)
                 .filter(move -> move.to().equals(state.grant().primary()) && hasBegun(view, move))
                 .map(move ->
@@ -165,7 +150,7 @@ public final class MoveReversal {
     /** Returns true while a requested failover waits for the proof that it would lose nothing. */
     static boolean delaysFailover(GroupState state, Duration waited) {
         return inProgress(state)
-                        .filter(back -> isRequested(state.context().view(), back.target()))
+                        .filter(back -> isRequested(state.view(), back.target()))
                         .isPresent()
                 && waited.compareTo(CONFIRMATION_TIMEOUT) < 0;
     }
@@ -210,29 +195,28 @@ public final class MoveReversal {
     }
 
     private static boolean hasBegun(ApplicationView view, Recovery move) {
-        return view.groups().stream()
-                .anyMatch(group ->
-                        group.grant()
-                                .filter(grant ->
-                                        grant.primary().equals(move.to())
-                                                ? Optional.ofNullable(
-                                                                group.volumeGroups().get(move.to()))
-                                                        .map(VolumeGroup::spec)
-                                                        .filter(spec ->
-                                                                spec.epoch().equals(grant.epoch())
-                                                                        && spec.role()
-                                                                                == VolumeGroup.Role
-                                                                                        .Secondary)
-                                                        .isPresent()
-                                                : grant.reason()
-                                                        .startsWith(reasonPrefix(move.to())))
-                                .isPresent());
+        for (GroupView group : view.groups()) {
+            if (group.grant().filter(grant -> hasTurnedBack(group, grant, move.to())).isPresent()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean hasTurnedBack(GroupView group, Grant grant, ClusterName target) {
+        if (!grant.primary().equals(target)) {
+            return grant.reason().startsWith(reasonPrefix(target));
+        }
+        return group.volumeGroupOn(target)
+                .filter(found -> found.spec().epoch().equals(grant.epoch()))
+                .filter(found -> found.spec().role() == VolumeGroup.Role.Secondary)
+                .isPresent();
     }
 
     /** Returns the reason of the grant that ends the way back. */
     static String reason(GroupState state) {
         return reasonPrefix(state.grant().primary())
-                + cause(state.context().view()).map(cause -> ", because " + cause).orElse("")
+                + cause(state.view()).map(cause -> ", because " + cause).orElse("")
                 + "; nothing is lost";
     }
 
@@ -263,8 +247,7 @@ public final class MoveReversal {
                 .filter(grant ->
                         grant.primary().equals(move.from())
                                 || hasWritten(group)
-                                || Optional.ofNullable(group.volumeGroups().get(move.from()))
-                                        .map(VolumeGroup::status)
+                                || group.statusOn(move.from())
                                         .filter(source ->
                                                 GenerationLineage.contains(grant, source)
                                                         && source.generation()

@@ -2,16 +2,13 @@ package dev.portolan.replication.recovery;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.volume.EpochStore.Grant;
-import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.replication.ReplicationOptions;
+import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
 import dev.portolan.replication.view.ApplicationView;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -50,12 +47,8 @@ final class PlannedMoveDecider {
                                     + " becomes primary";
                     return state.writable(phaseOf(move), steps)
                             .prependEffects(
-                                    List.of(
-                                            specs.stepDown(),
-                                            new ReplicationEffect.RecordEvent(
-                                                    Severity.Normal,
-                                                    move.type() + "Started",
-                                                    steps)));
+                                    specs.stepDown(),
+                                    RecordEvent.normal(move.type() + "Started", steps));
                 });
     }
 
@@ -75,7 +68,7 @@ final class PlannedMoveDecider {
     }
 
     private static Optional<RequestedMove> plannedMove(GroupState state) {
-        return RequestedMove.of(state.context().view())
+        return RequestedMove.of(state.view())
                 .filter(RequestedMove::isPlanned)
                 .filter(move -> !move.target().equals(state.grant().primary()));
     }
@@ -86,7 +79,7 @@ final class PlannedMoveDecider {
     private static Optional<String> obstacle(GroupState state, ClusterName target) {
         return FailoverReadiness.problemOfPrimary(state)
                 .or(() -> FailoverReadiness.reportOf(state, target))
-                .or(() -> state.context().view().reasonNotToRunOn(target));
+                .or(() -> state.view().reasonNotToRunOn(target));
     }
 
     private static ProtectionPhase phaseOf(RequestedMove move) {
@@ -97,21 +90,14 @@ final class PlannedMoveDecider {
 
     /** Returns the application's groups that are not yet granted to the target. */
     private static Stream<GroupState> groupsToMove(GroupState state, RequestedMove move) {
-        return state.context().view().groups().stream()
-                .flatMap(group ->
-                        group.grant().stream()
-                                .filter(grant -> !grant.primary().equals(move.target()))
-                                .map(grant ->
-                                        new GroupState(
-                                                state.context(), group, grant, state.timers())));
+        return state.allGroups().filter(group -> !group.grant().primary().equals(move.target()));
     }
 
     private static boolean isUpToDate(GroupState state, ClusterName target) {
         RecoveryContext context = state.context();
         return state.hasUsableGeneration(target)
-                && state.volumeGroupOn(target)
-                        .filter(volumeGroup ->
-                                volumeGroup.status().epochSeen().equals(state.grant().epoch()))
+                && state.group()
+                        .confirmedOn(target)
                         .map(volumeGroup -> GroupState.lagAt(volumeGroup, context.now().wall()))
                         .filter(lag -> lag.compareTo(context.policy().rpoDuration()) <= 0)
                         .isPresent();
@@ -133,16 +119,9 @@ final class PlannedMoveDecider {
         Optional<RequestedMove> back = MoveReversal.inProgress(state);
         Optional<RequestedMove> move =
                 back.or(() -> plannedMove(state))
-                        .filter(wanted -> state.context().view().isReady(wanted.target()));
+                        .filter(wanted -> state.view().isReady(wanted.target()));
         Optional<String> obstacle =
-                move.filter(_ -> back.isEmpty())
-                        .flatMap(wanted ->
-                                groupsToMove(state, wanted)
-                                        .flatMap(group ->
-                                                FailoverReadiness.reportOf(group, wanted.target())
-                                                        .or(() -> sourceFailure(group))
-                                                        .stream())
-                                        .findFirst());
+                move.filter(_ -> back.isEmpty()).flatMap(wanted -> reportedFailure(state, wanted));
         Optional<GroupDecision> completed =
                 move.filter(_ -> obstacle.isEmpty())
                         .flatMap(wanted -> tryComplete(state, wanted, back.isPresent()));
@@ -172,14 +151,12 @@ final class PlannedMoveDecider {
                             + options.stepDownTimeout().toSeconds()
                             + " s");
         }
-        List<ReplicationEffect> effects = new ArrayList<>(specs.updateSecondaries());
-        specs.stepDownIfChanged().ifPresent(effects::add);
         String step =
                 state.finalGeneration().isEmpty()
                         ? " is stopping the application"
                         : " is sending its final generation to " + move.get().target();
         return state.fenced(phaseOf(move.get()), state.grant().primary() + step)
-                .prependEffects(effects);
+                .prependEffects(specs.continueStepDown());
     }
 
     /**
@@ -188,21 +165,27 @@ final class PlannedMoveDecider {
      */
     private static GroupDecision awaitReversal(
             GroupState state, ClusterName source, VolumeGroupSpecs specs) {
-        ApplicationView view = state.context().view();
+        ApplicationView view = state.view();
         ClusterName target = state.grant().primary();
         if (MoveReversal.isRequested(view, target)) {
             return abort(state, "a failover to it was requested");
         }
-        GroupName group = state.group().name();
         String wait =
                 view.isReady(source)
                         ? "waiting for " + target + " to confirm that it has stopped"
-                        : "it is not ready; to try %s again, run: portolan dr failover %s -n %s --to %s"
-                                .formatted(target, group.application(), group.namespace(), target);
-        List<ReplicationEffect> effects = new ArrayList<>(specs.updateSecondaries());
-        specs.stepDownIfChanged().ifPresent(effects::add);
+                        : "it is not ready; to try %s again, run: %s"
+                                .formatted(target, state.failoverCommand(target));
         return state.fenced(ProtectionPhase.FailingBack, "returning to " + source + "; " + wait)
-                .prependEffects(effects);
+                .prependEffects(specs.continueStepDown());
+    }
+
+    private static Optional<String> reportedFailure(GroupState state, RequestedMove move) {
+        return groupsToMove(state, move)
+                .map(group ->
+                        FailoverReadiness.reportOf(group, move.target())
+                                .or(() -> sourceFailure(group)))
+                .flatMap(Optional::stream)
+                .findFirst();
     }
 
     /** Returns the reason why the source cannot take its final snapshot. */
@@ -239,8 +222,7 @@ final class PlannedMoveDecider {
                             finalGeneration,
                             reason,
                             phaseOf(move),
-                            new ReplicationEffect.RecordEvent(
-                                    Severity.Normal, move.type() + "Committed", reason));
+                            RecordEvent.normal(move.type() + "Committed", reason));
                 });
     }
 
@@ -266,6 +248,6 @@ final class PlannedMoveDecider {
                 state.newestGeneration(),
                 reason,
                 ProtectionPhase.FailingBack,
-                new ReplicationEffect.RecordEvent(Severity.Warning, "MoveAbandoned", reason));
+                RecordEvent.warning("MoveAbandoned", reason));
     }
 }

@@ -17,7 +17,7 @@ final class PrimaryHealth {
      * lease.
      */
     static boolean isLost(GroupState state) {
-        MemberCluster member = state.context().view().members().get(state.grant().primary());
+        MemberCluster member = state.view().members().get(state.grant().primary());
         if (member == null) {
             return true;
         }

@@ -37,13 +37,7 @@ final class PromotionDecider {
                 && state.group().lease().isPresent()
                 && state.group().reachable().contains(state.grant().primary())
                 && (state.isFirstEpoch()
-                        || state.primaryVolumeGroup()
-                                .filter(volumeGroup ->
-                                        volumeGroup
-                                                .status()
-                                                .epochSeen()
-                                                .equals(state.grant().epoch()))
-                                .isPresent());
+                        || state.group().confirmedOn(state.grant().primary()).isPresent());
     }
 
     /**

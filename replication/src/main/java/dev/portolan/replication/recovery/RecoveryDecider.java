@@ -131,10 +131,8 @@ public final class RecoveryDecider {
         return stored.map(ApplicationView.ObservedLease::lease).equals(Optional.of(lease))
                 ? decision
                 : decision.prependEffects(
-                        List.of(
-                                new ReplicationEffect.UpdateLease(
-                                        lease,
-                                        stored.map(ApplicationView.ObservedLease::revision))));
+                        new ReplicationEffect.UpdateLease(
+                                lease, stored.map(ApplicationView.ObservedLease::revision)));
     }
 
     private static boolean isServing(GroupState state, VolumeGroup volumeGroup) {

@@ -47,5 +47,13 @@ public sealed interface ReplicationEffect {
 
     /** Records an event on the application. */
     record RecordEvent(Severity severity, String reason, String message)
-            implements ReplicationEffect {}
+            implements ReplicationEffect {
+        public static RecordEvent normal(String reason, String message) {
+            return new RecordEvent(Severity.Normal, reason, message);
+        }
+
+        public static RecordEvent warning(String reason, String message) {
+            return new RecordEvent(Severity.Warning, reason, message);
+        }
+    }
 }

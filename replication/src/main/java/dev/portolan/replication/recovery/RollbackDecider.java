@@ -1,7 +1,6 @@
 package dev.portolan.replication.recovery;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
@@ -11,12 +10,12 @@ import dev.portolan.model.volume.Rollback;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.ReplicationOptions;
+import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -41,16 +40,15 @@ public final class RollbackDecider {
     public static boolean isOvertaken(ApplicationView view, RecoveryOperation.Status restore) {
         return !view.groups().stream()
                 .allMatch(group ->
-                        group.grant()
-                                .filter(grant -> {
-                                    Epoch start = restore.startEpochs().get(group.name().group());
-                                    return start != null
-                                            && (grant.epoch().equals(start)
-                                                    || (grant.epoch().equals(start.next())
-                                                            && RollbackGrant.pointOf(grant.reason())
-                                                                    .isPresent()));
-                                })
-                                .isPresent());
+                        group.grant().filter(grant -> belongsTo(restore, grant)).isPresent());
+    }
+
+    private static boolean belongsTo(RecoveryOperation.Status restore, Grant grant) {
+        Epoch start = restore.startEpochs().get(grant.group().group());
+        boolean isRollback = RollbackGrant.pointOf(grant.reason()).isPresent();
+        return start != null
+                && (grant.epoch().equals(start)
+                        || (isRollback && grant.epoch().equals(start.next())));
     }
 
     /**
@@ -69,34 +67,23 @@ public final class RollbackDecider {
     /** Returns the rollback field of a member's spec. */
     static Optional<Rollback> specFor(
             ApplicationView view, GroupView group, Grant grant, ClusterName member) {
-        VolumeGroup volumeGroup = group.volumeGroups().get(member);
-        VolumeGroupStatus status =
-                volumeGroup == null ? VolumeGroupStatus.EMPTY : volumeGroup.status();
+        VolumeGroupStatus status = group.statusOn(member).orElse(VolumeGroupStatus.EMPTY);
         Optional<RestorePoint> granted = RollbackGrant.pointOf(grant.reason());
         if (!member.equals(grant.primary())) {
-            Optional<Rollback> send =
+            var source = Optional.of(new RestorePoint.Source(member, group.name().toString(), ""));
+            Optional<Generation> wanted =
                     pendingPoint(view, grant)
-                            .filter(point ->
-                                    point.source()
-                                            .equals(
-                                                    Optional.of(
-                                                            new RestorePoint.Source(
-                                                                    member,
-                                                                    group.name().toString(),
-                                                                    ""))))
-                            .map(point ->
-                                    new Rollback(
-                                            Rollback.Stage.Send,
-                                            point.generation(),
-                                            Optional.empty()));
+                            .filter(point -> point.source().equals(source))
+                            .map(RestorePoint::generation);
+            if (wanted.isPresent()) {
+                return Optional.of(
+                        new Rollback(Rollback.Stage.Send, wanted.get(), Optional.empty()));
+            }
             // A failover that is decided now must find its generation, whatever arrives later.
-            return send.or(() ->
-                    granted.filter(_ ->
-                                    !status.generationEpoch().equals(grant.epoch())
-                                            || isIncompleteOn(view, grant, member))
-                            .map(_ ->
-                                    new Rollback(
-                                            Rollback.Stage.Keep, grant.floor(), Optional.empty())));
+            return granted.filter(_ ->
+                            !status.generationEpoch().equals(grant.epoch())
+                                    || isIncompleteOn(view, grant, member))
+                    .map(_ -> new Rollback(Rollback.Stage.Keep, grant.floor(), Optional.empty()));
         }
         return pendingPoint(view, grant)
                 .map(point ->
@@ -131,10 +118,7 @@ public final class RollbackDecider {
                                     + point.time();
                     return state.writable(ProtectionPhase.Restoring, steps)
                             .prependEffects(
-                                    List.of(
-                                            specs.stepDown(),
-                                            new ReplicationEffect.RecordEvent(
-                                                    Severity.Normal, "RestoreStarted", steps)));
+                                    specs.stepDown(), RecordEvent.normal("RestoreStarted", steps));
                 });
     }
 
@@ -160,7 +144,7 @@ public final class RollbackDecider {
                         || pendingGroups(state)
                                 .allMatch(RollbackDecider::hasSentFinalGeneration))) {
             String reason =
-                    stopTime(state.context().view())
+                    stopTime(state.view())
                             .map(time -> RollbackGrant.reason(point.get(), time))
                             .orElseGet(() -> RollbackGrant.reason(point.get()));
             return Optional.of(
@@ -169,8 +153,7 @@ public final class RollbackDecider {
                             lastGeneration(state).orElseThrow(),
                             reason,
                             ProtectionPhase.Restoring,
-                            new ReplicationEffect.RecordEvent(
-                                    Severity.Warning, "RestoreCommitted", reason)));
+                            RecordEvent.warning("RestoreCommitted", reason)));
         }
         if (overdue) {
             return Optional.of(
@@ -180,8 +163,6 @@ public final class RollbackDecider {
                                     + stepDownTimeout.toSeconds()
                                     + " s"));
         }
-        List<ReplicationEffect> effects = new ArrayList<>(specs.updateSecondaries());
-        specs.stepDownIfChanged().ifPresent(effects::add);
         return Optional.of(
                 state.fenced(
                                 ProtectionPhase.Restoring,
@@ -189,7 +170,7 @@ public final class RollbackDecider {
                                         + (stopped
                                                 ? " is sending its final generation"
                                                 : " is stopping the application"))
-                        .prependEffects(effects));
+                        .prependEffects(specs.continueStepDown()));
     }
 
     /**
@@ -221,9 +202,8 @@ public final class RollbackDecider {
         return RollbackGrant.stopTimeOf(grant.reason())
                 .filter(stopped ->
                         view.groups().stream()
-                                .flatMap(group ->
-                                        Stream.ofNullable(group.volumeGroups().get(replica)))
-                                .flatMap(copy -> copy.status().cutTime().stream())
+                                .flatMap(group -> group.statusOn(replica).stream())
+                                .flatMap(copy -> copy.cutTime().stream())
                                 .anyMatch(time -> !time.isAfter(stopped)))
                 .isPresent();
     }
@@ -239,7 +219,7 @@ public final class RollbackDecider {
                 .map(VolumeGroup::status)
                 .filter(copy ->
                         copy.generationEpoch().equals(grant.epoch())
-                                && isIncompleteOn(state.context().view(), grant, replica))
+                                && isIncompleteOn(state.view(), grant, replica))
                 .flatMap(copy ->
                         copy.retained().points().stream()
                                 .filter(point -> point.generation().compareTo(grant.floor()) <= 0)
@@ -253,17 +233,11 @@ public final class RollbackDecider {
     }
 
     private static Optional<RestorePoint> pendingPoint(GroupState state) {
-        return pendingPoint(state.context().view(), state.grant());
+        return pendingPoint(state.view(), state.grant());
     }
 
     private static Stream<GroupState> pendingGroups(GroupState state) {
-        return state.context().view().groups().stream()
-                .flatMap(group ->
-                        group.grant().stream()
-                                .map(grant ->
-                                        new GroupState(
-                                                state.context(), group, grant, state.timers())))
-                .filter(group -> pendingPoint(group).isPresent());
+        return state.allGroups().filter(group -> pendingPoint(group).isPresent());
     }
 
     private static boolean isPrepared(GroupState state) {

@@ -65,18 +65,15 @@ public final class RollbackGrant {
      */
     public static Optional<RestorePoint> pointOf(String reason) {
         Matcher matcher = REASON.matcher(reason);
-        return matcher.matches()
-                ? Optional.of(
-                        new RestorePoint(
-                                new Generation(Long.parseLong(matcher.group(1))),
-                                Instant.parse(matcher.group(2)),
-                                Optional.ofNullable(matcher.group(3))
-                                        .map(member ->
-                                                new RestorePoint.Source(
-                                                        new ClusterName(member),
-                                                        matcher.group(4),
-                                                        Objects.requireNonNullElse(
-                                                                matcher.group(5), "")))))
-                : Optional.empty();
+        if (!matcher.matches()) {
+            return Optional.empty();
+        }
+        var generation = new Generation(Long.parseLong(matcher.group(1)));
+        String copy = Objects.requireNonNullElse(matcher.group(5), "");
+        Optional<RestorePoint.Source> source =
+                Optional.ofNullable(matcher.group(3))
+                        .map(ClusterName::new)
+                        .map(member -> new RestorePoint.Source(member, matcher.group(4), copy));
+        return Optional.of(new RestorePoint(generation, Instant.parse(matcher.group(2)), source));
     }
 }

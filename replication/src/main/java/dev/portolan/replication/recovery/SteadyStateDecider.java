@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
  * Decides the next step of a volume group whose primary has been promoted: starts a failover or
@@ -70,8 +69,7 @@ final class SteadyStateDecider {
                             state.transitionPhase(),
                             grant.reason()
                                     + (detail.isEmpty() ? "" : "; " + detail)
-                                    + state.context()
-                                            .view()
+                                    + state.view()
                                             .reasonNotToRunOn(grant.primary())
                                             .map(problem -> "; " + problem)
                                             .orElse(""))
@@ -81,7 +79,7 @@ final class SteadyStateDecider {
     }
 
     private static GroupDecision writableDecision(GroupState state, VolumeGroupSpecs specs) {
-        Optional<String> excess = state.context().view().tooManyPods();
+        Optional<String> excess = state.view().tooManyPods();
         if (excess.isPresent()) {
             return state.writable(ProtectionPhase.Protecting, excess.get());
         }
@@ -133,14 +131,13 @@ final class SteadyStateDecider {
     }
 
     private static String agentMessages(GroupState state) {
-        return new TreeMap<>(state.group().volumeGroups())
-                .entrySet().stream()
-                        .filter(entry -> !entry.getValue().status().message().isEmpty())
-                        .map(entry ->
-                                "; "
-                                        + entry.getKey()
-                                        + " reports: "
-                                        + entry.getValue().status().message())
-                        .collect(Collectors.joining());
+        var text = new StringBuilder();
+        for (var entry : new TreeMap<>(state.group().volumeGroups()).entrySet()) {
+            String message = entry.getValue().status().message();
+            if (!message.isEmpty()) {
+                text.append("; ").append(entry.getKey()).append(" reports: ").append(message);
+            }
+        }
+        return text.toString();
     }
 }

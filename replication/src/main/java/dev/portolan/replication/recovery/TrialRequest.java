@@ -3,6 +3,7 @@ package dev.portolan.replication.recovery;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 
@@ -41,14 +42,14 @@ public final class TrialRequest {
                 .map(grant -> tokenFor(view, grant, member))
                 .filter(token -> !token.isEmpty())
                 .flatMap(token ->
-                        Optional.ofNullable(group.volumeGroups().get(member))
-                                .map(volumeGroup -> volumeGroup.status().trial())
+                        group.statusOn(member)
+                                .map(VolumeGroupStatus::trial)
                                 .filter(result -> result.token().equals(token)));
     }
 
     /** Returns true if a member has answered the current request, and found no failure. */
     static boolean hasPassed(GroupState state, ClusterName member) {
-        return answer(state.context().view(), state.group(), member)
+        return answer(state.view(), state.group(), member)
                 .filter(result -> result.failure().isEmpty())
                 .isPresent();
     }

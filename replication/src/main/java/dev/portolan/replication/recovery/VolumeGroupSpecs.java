@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Builds each member cluster's desired VolumeGroup spec for the current grant, and the effects that
@@ -79,8 +80,13 @@ final class VolumeGroupSpecs {
         return applySpec(grant.primary(), desiredSpec(grant.primary(), Role.Secondary));
     }
 
+    /** Returns the updates of all members while the primary steps down. */
+    List<ReplicationEffect> continueStepDown() {
+        return Stream.concat(updateSecondaries().stream(), stepDownIfChanged().stream()).toList();
+    }
+
     /** Like {@link #stepDown()}, but empty if the member's spec is up to date. */
-    Optional<ReplicationEffect> stepDownIfChanged() {
+    private Optional<ReplicationEffect> stepDownIfChanged() {
         return applyIfChanged(grant.primary(), desiredSpec(grant.primary(), Role.Secondary));
     }
 
@@ -195,7 +201,7 @@ final class VolumeGroupSpecs {
     }
 
     private Optional<Target> previousTarget(ClusterName replica) {
-        return Optional.ofNullable(group.volumeGroups().get(grant.primary())).stream()
+        return group.volumeGroupOn(grant.primary()).stream()
                 .filter(volumeGroup -> volumeGroup.spec().epoch().equals(grant.epoch()))
                 .flatMap(volumeGroup -> volumeGroup.spec().sendTo().stream())
                 .filter(target -> target.member().equals(replica))

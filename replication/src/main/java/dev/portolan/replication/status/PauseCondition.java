@@ -1,10 +1,10 @@
 package dev.portolan.replication.status;
 
-import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.volume.ProtectedApplication.Status;
 import dev.portolan.replication.recovery.RecoveryContext;
 import dev.portolan.replication.recovery.ReplicationEffect;
+import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
 
 import java.time.Instant;
 import java.util.List;
@@ -57,11 +57,9 @@ final class PauseCondition {
         }
         return Optional.of(
                 reason.isPresent()
-                        ? new ReplicationEffect.RecordEvent(Severity.Warning, TYPE, reason.get())
-                        : new ReplicationEffect.RecordEvent(
-                                Severity.Normal,
-                                "WritesResumed",
-                                "the enforced RPO no longer pauses the writers"));
+                        ? RecordEvent.warning(TYPE, reason.get())
+                        : RecordEvent.normal(
+                                "WritesResumed", "the enforced RPO no longer pauses the writers"));
     }
 
     private static Optional<String> reason(Status status) {

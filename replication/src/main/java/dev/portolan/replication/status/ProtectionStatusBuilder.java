@@ -46,8 +46,7 @@ public final class ProtectionStatusBuilder {
                         .orElseThrow();
         Optional<ClusterName> primary = commonPrimary(decisions);
         Epoch epoch =
-                decisions.stream()
-                        .flatMap(decision -> decision.grant().stream())
+                GroupDecision.grants(decisions)
                         .map(Grant::epoch)
                         .max(Comparator.naturalOrder())
                         .filter(newest -> primary.isPresent())
@@ -95,8 +94,7 @@ public final class ProtectionStatusBuilder {
      * may still run. It stays the target after its agent has found the pod.
      */
     private static Optional<ClusterName> target(ApplicationView view, Status before) {
-        List<Grant> grants =
-                view.groups().stream().flatMap(group -> group.grant().stream()).toList();
+        List<Grant> grants = view.grants().toList();
         if (grants.stream().map(Grant::primary).distinct().count() != 1) {
             return Optional.empty();
         }

@@ -3,19 +3,18 @@ package dev.portolan.replication.status;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.resource.Condition;
-import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.ProtectedApplication.Status;
 import dev.portolan.model.volume.ReplicaStatus;
 import dev.portolan.replication.recovery.GroupDecision;
 import dev.portolan.replication.recovery.ProtectionPhase;
 import dev.portolan.replication.recovery.ReplicationEffect;
+import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
 
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * The difference between two statuses of a protected application. Determines whether to write the
@@ -57,35 +56,24 @@ public record ProtectionStatusChange(Status before, Status after) {
      */
     public List<ReplicationEffect> events(List<GroupDecision> decisions) {
         List<ReplicationEffect> events = new ArrayList<>();
-        if (!after.primary().equals(before.primary())) {
-            after.primary()
-                    .ifPresent(primary ->
-                            events.add(
-                                    new ReplicationEffect.RecordEvent(
-                                            Severity.Normal,
-                                            "PrimaryMoved",
-                                            primary
-                                                    + " is primary in epoch "
-                                                    + after.epoch()
-                                                    + ": "
-                                                    + decisions.stream()
-                                                            .flatMap(decision ->
-                                                                    decision.grant().stream())
-                                                            .map(Grant::reason)
-                                                            .distinct()
-                                                            .collect(Collectors.joining("; ")))));
+        if (after.primary().isPresent() && !after.primary().equals(before.primary())) {
+            String message =
+                    after.primary().get()
+                            + " is primary in epoch "
+                            + after.epoch()
+                            + ": "
+                            + GroupDecision.grantReasons(decisions);
+            events.add(RecordEvent.normal("PrimaryMoved", message));
         }
         if (!replicaMembers(after).equals(replicaMembers(before))) {
             events.add(
-                    new ReplicationEffect.RecordEvent(
-                            Severity.Normal,
-                            "ReplicasChosen",
-                            "replicating to " + replicaMembers(after)));
+                    RecordEvent.normal(
+                            "ReplicasChosen", "replicating to " + replicaMembers(after)));
         }
         if (!after.phase().equals(before.phase())) {
             boolean isWarning = ProtectionPhase.valueOf(after.phase()).isWarning();
             events.add(
-                    new ReplicationEffect.RecordEvent(
+                    new RecordEvent(
                             isWarning ? Severity.Warning : Severity.Normal,
                             after.phase(),
                             after.reason()));
@@ -93,10 +81,7 @@ public record ProtectionStatusChange(Status before, Status after) {
         PauseCondition.event(before, after).ifPresent(events::add);
         GenerationStatus.lossOfData(after)
                 .filter(loss -> !GenerationStatus.lossOfData(before).equals(Optional.of(loss)))
-                .ifPresent(loss ->
-                        events.add(
-                                new ReplicationEffect.RecordEvent(
-                                        Severity.Warning, "SnapshotPinned", loss)));
+                .ifPresent(loss -> events.add(RecordEvent.warning("SnapshotPinned", loss)));
         return events;
     }
 

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * An immutable view of one protected application: the complete input of one reconciliation.
@@ -108,8 +109,26 @@ public record ApplicationView(
 
         /** Returns the report of the granted primary, if it is reachable. */
         public Optional<VolumeGroupStatus> primaryStatus() {
-            return grant.map(current -> volumeGroups.get(current.primary()))
-                    .map(VolumeGroup::status);
+            return grant.map(Grant::primary).flatMap(this::statusOn);
+        }
+
+        public Optional<VolumeGroup> volumeGroupOn(ClusterName member) {
+            return Optional.ofNullable(volumeGroups.get(member));
+        }
+
+        public Optional<VolumeGroupStatus> statusOn(ClusterName member) {
+            return volumeGroupOn(member).map(VolumeGroup::status);
+        }
+
+        /** Returns a member's VolumeGroup if its agent has reported in the granted epoch. */
+        public Optional<VolumeGroup> confirmedOn(ClusterName member) {
+            return grant.flatMap(current ->
+                    volumeGroupOn(member)
+                            .filter(found -> found.status().epochSeen().equals(current.epoch())));
+        }
+
+        public Stream<VolumeGroupStatus> statuses() {
+            return volumeGroups.values().stream().map(VolumeGroup::status);
         }
 
         /** Returns the primary's generations, and the older ones that only a replica has. */
@@ -143,11 +162,7 @@ public record ApplicationView(
 
         /** Returns the obstacle that a member reports in the current epoch. */
         public Optional<Obstacle> obstacleOn(ClusterName member) {
-            return Optional.ofNullable(volumeGroups.get(member))
-                    .map(VolumeGroup::status)
-                    .filter(status ->
-                            grant.map(Grant::epoch).equals(Optional.of(status.epochSeen())))
-                    .flatMap(VolumeGroupStatus::obstacle);
+            return confirmedOn(member).flatMap(found -> found.status().obstacle());
         }
     }
 
@@ -178,11 +193,13 @@ public record ApplicationView(
                 .findFirst();
     }
 
+    public Stream<Grant> grants() {
+        return groups.stream().flatMap(group -> group.grant().stream());
+    }
+
     /** Returns the epoch of each group that has a grant, by the group's name. */
     public Map<String, Epoch> grantedEpochs() {
-        return groups.stream()
-                .flatMap(group -> group.grant().stream())
-                .collect(Collectors.toMap(grant -> grant.group().group(), Grant::epoch));
+        return grants().collect(Collectors.toMap(grant -> grant.group().group(), Grant::epoch));
     }
 
     /**
@@ -191,16 +208,7 @@ public record ApplicationView(
     public List<VolumeGroup> promotedVolumeGroups() {
         return groups.stream()
                 .flatMap(group ->
-                        group
-                                .grant()
-                                .flatMap(grant ->
-                                        Optional.ofNullable(
-                                                        group.volumeGroups().get(grant.primary()))
-                                                .filter(primary ->
-                                                        primary.status()
-                                                                .epochSeen()
-                                                                .equals(grant.epoch())))
-                                .stream())
+                        group.grant().flatMap(grant -> group.confirmedOn(grant.primary())).stream())
                 .filter(primary -> primary.spec().role() == VolumeGroup.Role.Primary)
                 .toList();
     }
@@ -220,9 +228,7 @@ public record ApplicationView(
 
     /** Returns true if the member is the granted primary of at least one group. */
     public boolean isGrantedTo(ClusterName member) {
-        return groups.stream()
-                .flatMap(group -> group.grant().stream())
-                .anyMatch(grant -> grant.primary().equals(member));
+        return grants().anyMatch(grant -> grant.primary().equals(member));
     }
 
     /** Returns the generations that the members report, by the group's name and newest first. */
