@@ -1,14 +1,13 @@
 package dev.portolan.replication.status;
 
-import dev.portolan.model.resource.Condition;
 import dev.portolan.model.volume.SnapshotConsistency;
 import dev.portolan.model.volume.SnapshotHooks;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.view.ApplicationView;
 
-import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** Derives the condition ApplicationConsistent, which only an application with hooks has. Pure. */
 final class ConsistencyCondition {
@@ -16,31 +15,27 @@ final class ConsistencyCondition {
 
     private ConsistencyCondition() {}
 
-    static List<Condition> update(List<Condition> conditions, ApplicationView view, Instant now) {
-        if (view.application().spec().hooks().isEmpty()) {
-            return conditions.stream().filter(condition -> !condition.type().equals(TYPE)).toList();
-        }
+    static void update(ConditionList conditions, ApplicationView view) {
         List<VolumeGroupStatus> primaries =
                 view.promotedVolumeGroups().stream().map(VolumeGroup::status).toList();
-        return primaries.isEmpty() ? conditions : condition(primaries, now).mergeInto(conditions);
-    }
-
-    private static Condition condition(List<VolumeGroupStatus> primaries, Instant now) {
-        for (VolumeGroupStatus primary : primaries) {
-            if (primary.message().startsWith(SnapshotHooks.FAILURE_PREFIX)) {
-                return Condition.of(TYPE, false, "HookFailed", primary.message(), now);
-            }
+        Optional<String> failure =
+                primaries.stream()
+                        .map(VolumeGroupStatus::message)
+                        .filter(message -> message.startsWith(SnapshotHooks.FAILURE_PREFIX))
+                        .findFirst();
+        if (view.application().spec().hooks().isEmpty()) {
+            conditions.remove(TYPE);
+        } else if (failure.isPresent()) {
+            conditions.set(TYPE, false, "HookFailed", failure.get());
+        } else if (primaries.stream()
+                .anyMatch(primary -> primary.consistency() != SnapshotConsistency.Application)) {
+            conditions.set(
+                    TYPE,
+                    false,
+                    "CrashConsistent",
+                    "the latest snapshot was taken without the hook");
+        } else if (!primaries.isEmpty()) {
+            conditions.set(TYPE, true, "HookSucceeded", "the hook prepared the latest snapshot");
         }
-        return primaries.stream()
-                        .allMatch(
-                                primary -> primary.consistency() == SnapshotConsistency.Application)
-                ? Condition.of(
-                        TYPE, true, "HookSucceeded", "the hook prepared the latest snapshot", now)
-                : Condition.of(
-                        TYPE,
-                        false,
-                        "CrashConsistent",
-                        "the latest snapshot was taken without the hook",
-                        now);
     }
 }

@@ -1,12 +1,10 @@
 package dev.portolan.replication.status;
 
-import dev.portolan.model.resource.Condition;
 import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,7 +23,7 @@ final class DivergenceStatus {
      * Returns the status with the members' reports. An unreachable member keeps its last report.
      */
     static ProtectedApplication.Status update(
-            ProtectedApplication.Status status, ApplicationView view, Instant now) {
+            ProtectedApplication.Status status, ApplicationView view, ConditionList conditions) {
         List<Divergence.Located> found = new ArrayList<>();
         for (GroupView group : view.groups()) {
             String name = group.name().group();
@@ -55,11 +53,8 @@ final class DivergenceStatus {
                         .thenComparing(Divergence.Located::group)
                         .thenComparing(Divergence.Located::member));
         if (found.isEmpty()) {
-            return status.withDivergences(found)
-                    .withConditions(
-                            status.conditions().stream()
-                                    .filter(condition -> !condition.type().equals(TYPE))
-                                    .toList());
+            conditions.remove(TYPE);
+            return status.withDivergences(found);
         }
         String message =
                 "%s kept unreplicated writes in %s; `portolan dr status` shows how to fetch or discard them"
@@ -73,9 +68,7 @@ final class DivergenceStatus {
                                                                 .mapToLong(
                                                                         Divergence.Located::bytes)
                                                                 .sum()));
-        return status.withDivergences(found)
-                .withConditions(
-                        Condition.of(TYPE, true, "UnreplicatedWrites", message, now)
-                                .mergeInto(status.conditions()));
+        conditions.set(TYPE, true, "UnreplicatedWrites", message);
+        return status.withDivergences(found);
     }
 }

@@ -1,6 +1,5 @@
 package dev.portolan.replication.status;
 
-import dev.portolan.model.resource.Condition;
 import dev.portolan.model.volume.CsiAddons;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ReplicationPolicy;
@@ -8,9 +7,7 @@ import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.recovery.RecoveryContext;
 import dev.portolan.replication.view.ApplicationView;
 
-import java.time.Instant;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -47,42 +44,32 @@ public final class EngineStatus {
     /** Returns the status with the conditions Suspended and EngineApplied, where they apply. */
     public static ProtectedApplication.Status update(
             ProtectedApplication.Status status, RecoveryContext context) {
-        Instant now = context.now().wall();
+        var conditions = new ConditionList(status.conditions(), context.now().wall());
         boolean mirrored = context.policy().csiAddons().isPresent();
-        Condition suspended =
-                status.recovery().isPresent()
-                        ? Condition.of(
-                                CsiAddons.SUSPENDED,
-                                true,
-                                "Moving",
-                                "the workload has no pods until the storage has changed sides",
-                                now)
-                        : Condition.of(
-                                CsiAddons.SUSPENDED,
-                                false,
-                                "OnPrimary",
-                                "the workload may run on the primary",
-                                now);
-        Condition refused =
-                Condition.of(
-                        ENGINE_APPLIED,
-                        false,
-                        "EngineChanged",
-                        "the ReplicationPolicy selects another engine, but the application keeps"
-                                + " the %s engine; to change it, delete the ProtectedApplication and create it again"
-                                        .formatted(mirrored ? "csi-addons" : "native"),
-                        now);
+        if (!mirrored) {
+            conditions.remove(CsiAddons.SUSPENDED);
+        } else if (status.recovery().isPresent()) {
+            conditions.set(
+                    CsiAddons.SUSPENDED,
+                    true,
+                    "Moving",
+                    "the workload has no pods until the storage has changed sides");
+        } else {
+            conditions.set(
+                    CsiAddons.SUSPENDED, false, "OnPrimary", "the workload may run on the primary");
+        }
         Optional<CsiAddons> wanted = context.view().policy().flatMap(p -> p.spec().csiAddons());
-        List<Condition> conditions = setIf(mirrored, suspended, status.conditions());
-        return status.withConditions(setIf(wanted.isPresent() != mirrored, refused, conditions));
-    }
-
-    private static List<Condition> setIf(
-            boolean applies, Condition condition, List<Condition> conditions) {
-        return applies
-                ? condition.mergeInto(conditions)
-                : conditions.stream()
-                        .filter(other -> !other.type().equals(condition.type()))
-                        .toList();
+        if (wanted.isPresent() == mirrored) {
+            conditions.remove(ENGINE_APPLIED);
+        } else {
+            conditions.set(
+                    ENGINE_APPLIED,
+                    false,
+                    "EngineChanged",
+                    "the ReplicationPolicy selects another engine, but the application keeps"
+                            + " the %s engine; to change it, delete the ProtectedApplication and create it again"
+                                    .formatted(mirrored ? "csi-addons" : "native"));
+        }
+        return status.withConditions(conditions.toList());
     }
 }

@@ -9,7 +9,6 @@ import dev.portolan.replication.recovery.FallbackDecider;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +28,7 @@ final class GenerationStatus {
     private GenerationStatus() {}
 
     static ProtectedApplication.Status update(
-            ProtectedApplication.Status status, ApplicationView view, Instant now) {
+            ProtectedApplication.Status status, ApplicationView view, ConditionList conditions) {
         int limit =
                 Math.max(
                         MIN_POINTS_PER_GROUP,
@@ -64,10 +63,9 @@ final class GenerationStatus {
                 view.groups().stream()
                         .flatMap(group -> FallbackDecider.damage(group).stream())
                         .findFirst();
-        List<Condition> conditions =
-                falseIf(damage, TYPE, "GenerationDamaged", status.conditions(), now);
-        return status.withRestorePoints(points)
-                .withConditions(falseIf(loss, DATA_INTACT, "DataShrank", conditions, now));
+        conditions.setProblem(TYPE, "GenerationDamaged", damage);
+        conditions.setProblem(DATA_INTACT, "DataShrank", loss);
+        return status.withRestorePoints(points);
     }
 
     /** Returns the message of the condition that most of the data has vanished. */
@@ -95,20 +93,5 @@ final class GenerationStatus {
                         group.application(),
                         group.namespace(),
                         point.time());
-    }
-
-    /** Sets a condition to False if there is a problem, and otherwise removes it. */
-    private static List<Condition> falseIf(
-            Optional<String> problem,
-            String type,
-            String reason,
-            List<Condition> conditions,
-            Instant now) {
-        return problem.map(message ->
-                        Condition.of(type, false, reason, message, now).mergeInto(conditions))
-                .orElseGet(() ->
-                        conditions.stream()
-                                .filter(condition -> !condition.type().equals(type))
-                                .toList());
     }
 }

@@ -6,7 +6,6 @@ import dev.portolan.replication.recovery.RecoveryContext;
 import dev.portolan.replication.recovery.ReplicationEffect;
 import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
 
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,36 +16,25 @@ final class PauseCondition {
     private PauseCondition() {}
 
     /** Keeps the last report while no primary responds. */
-    static List<Condition> update(List<Condition> conditions, RecoveryContext context) {
+    static void update(ConditionList conditions, RecoveryContext context) {
         List<String> reports =
                 context.view().promotedVolumeGroups().stream()
                         .map(primary -> primary.status().lease().paused())
                         .toList();
         Optional<String> paused = reports.stream().filter(reason -> !reason.isEmpty()).findFirst();
         if (paused.isEmpty() && !context.policy().enforceRpo()) {
-            return conditions.stream().filter(condition -> !condition.type().equals(TYPE)).toList();
+            conditions.remove(TYPE);
+        } else if (paused.isPresent()) {
+            conditions.set(
+                    TYPE,
+                    true,
+                    "RpoEnforced",
+                    paused.get()
+                            + "; to accept a larger loss, remove enforceRpo from ReplicationPolicy "
+                            + context.view().application().spec().policyRef());
+        } else if (!reports.isEmpty()) {
+            conditions.set(TYPE, false, "Writing", "the enforced RPO does not pause the writers");
         }
-        Instant now = context.now().wall();
-        return reports.isEmpty()
-                ? conditions
-                : paused.map(reason ->
-                                Condition.of(
-                                        TYPE,
-                                        true,
-                                        "RpoEnforced",
-                                        reason
-                                                + "; to accept a larger loss, remove enforceRpo"
-                                                + " from ReplicationPolicy "
-                                                + context.view().application().spec().policyRef(),
-                                        now))
-                        .orElseGet(() ->
-                                Condition.of(
-                                        TYPE,
-                                        false,
-                                        "Writing",
-                                        "the enforced RPO does not pause the writers",
-                                        now))
-                        .mergeInto(conditions);
     }
 
     /** Returns the event for a pause that has begun or ended between two statuses. */

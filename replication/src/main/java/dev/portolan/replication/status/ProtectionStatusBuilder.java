@@ -52,33 +52,26 @@ public final class ProtectionStatusBuilder {
                         .filter(newest -> primary.isPresent())
                         .orElse(before.epoch());
         List<ReplicaStatus> replicas = ReplicaStatuses.of(view, decisions, now);
-        List<Condition> conditions = before.conditions();
+        var conditions = new ConditionList(before.conditions(), now);
         boolean noAgent = view.placedCluster().filter(view::lacksVolumeApi).isPresent();
         boolean isProtected =
                 decisions.stream()
                         .allMatch(decision -> decision.phase() == ProtectionPhase.Protected);
-        conditions =
-                Condition.of(
-                                PROTECTED,
-                                isProtected,
-                                isProtected
-                                        ? "Replicated"
-                                        : noAgent ? "NoVolumeAgent" : worst.phase().name(),
-                                worst.reason(),
-                                now)
-                        .mergeInto(conditions);
-        conditions = rpoCondition(context, replicas, now).mergeInto(conditions);
-        conditions = StorageClassCondition.update(conditions, context, decisions);
-        conditions = ConsistencyCondition.update(conditions, view, now);
-        conditions = SnapshotCondition.update(conditions, view, now);
-        conditions = PauseCondition.update(conditions, context);
-        conditions =
-                fencedCondition(view, decisions, primary.or(before::primary).isPresent(), now)
-                        .mergeInto(conditions);
-        return DivergenceStatus.update(
-                        GenerationStatus.update(before.withConditions(conditions), view, now),
-                        view,
-                        now)
+        conditions.set(
+                PROTECTED,
+                isProtected,
+                isProtected ? "Replicated" : noAgent ? "NoVolumeAgent" : worst.phase().name(),
+                worst.reason());
+        conditions.set(rpoCondition(context, replicas, now));
+        StorageClassCondition.update(conditions, context, decisions);
+        ConsistencyCondition.update(conditions, view);
+        SnapshotCondition.update(conditions, view);
+        PauseCondition.update(conditions, context);
+        conditions.set(
+                fencedCondition(view, decisions, primary.or(before::primary).isPresent(), now));
+        Status status = GenerationStatus.update(before, view, conditions);
+        status = DivergenceStatus.update(status, view, conditions);
+        return status.withConditions(conditions.toList())
                 .withPrimary(primary.or(before::primary), epoch)
                 .withPhase(worst.phase().name(), worst.reason())
                 .withReplicas(replicas)
@@ -111,21 +104,13 @@ public final class ProtectionStatusBuilder {
     public static Status withoutPolicy(ProtectedApplication application, Instant now) {
         Status before = application.status();
         String message = "ReplicationPolicy " + application.spec().policyRef() + " not found";
-        List<Condition> conditions =
-                Condition.of(PROTECTED, false, ProtectedApplication.Status.NO_POLICY, message, now)
-                        .mergeInto(before.conditions());
+        var conditions = new ConditionList(before.conditions(), now);
+        conditions.set(PROTECTED, false, Status.NO_POLICY, message);
         for (String type : List.of(RPO_MET, FENCED)) {
-            conditions =
-                    new Condition(
-                                    type,
-                                    "Unknown",
-                                    ProtectedApplication.Status.NO_POLICY,
-                                    message,
-                                    now)
-                            .mergeInto(conditions);
+            conditions.set(new Condition(type, "Unknown", Status.NO_POLICY, message, now));
         }
         return before.withPhase(ProtectionPhase.Protecting.name(), message)
-                .withConditions(conditions);
+                .withConditions(conditions.toList());
     }
 
     /**
@@ -151,12 +136,8 @@ public final class ProtectionStatusBuilder {
         }
         Optional<String> unguarded =
                 view.groups().stream()
-                        .flatMap(group ->
-                                group
-                                        .grant()
-                                        .map(grant -> group.volumeGroups().get(grant.primary()))
-                                        .stream())
-                        .map(primary -> primary.status().host().unguarded())
+                        .flatMap(group -> group.primaryStatus().stream())
+                        .map(primary -> primary.host().unguarded())
                         .filter(reason -> !reason.isEmpty())
                         .findFirst();
         if (unguarded.isPresent()) {

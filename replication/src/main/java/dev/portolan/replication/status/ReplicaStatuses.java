@@ -11,9 +11,10 @@ import dev.portolan.replication.view.ApplicationView.GroupView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * Computes {@code ProtectedApplication.status.replicas}: for each member that holds a standby copy
@@ -37,19 +38,11 @@ final class ReplicaStatuses {
         }
         List<ReplicaStatus> replicas = new ArrayList<>();
         for (ClusterName member : members) {
-            ReplicaStatus worst = null;
-            for (int i = 0; i < decisions.size(); i++) {
-                ReplicaStatus replica =
-                        replica(view, view.groups().get(i), decisions.get(i), member, now);
-                worst =
-                        worst == null
-                                        || replica.cutTime()
-                                                .orElse(Instant.MIN)
-                                                .isBefore(worst.cutTime().orElse(Instant.MIN))
-                                ? replica
-                                : worst;
-            }
-            replicas.add(Objects.requireNonNull(worst));
+            IntStream.range(0, decisions.size())
+                    .mapToObj(
+                            i -> replica(view, view.groups().get(i), decisions.get(i), member, now))
+                    .min(Comparator.comparing(replica -> replica.cutTime().orElse(Instant.MIN)))
+                    .ifPresent(replicas::add);
         }
         return replicas;
     }

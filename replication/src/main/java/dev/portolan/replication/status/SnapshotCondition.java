@@ -1,11 +1,8 @@
 package dev.portolan.replication.status;
 
-import dev.portolan.model.resource.Condition;
 import dev.portolan.model.volume.SnapshotReport;
-import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.view.ApplicationView;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,28 +16,26 @@ final class SnapshotCondition {
 
     private SnapshotCondition() {}
 
-    static List<Condition> update(List<Condition> conditions, ApplicationView view, Instant now) {
+    static void update(ConditionList conditions, ApplicationView view) {
         List<String> sources = new ArrayList<>();
         for (ApplicationView.GroupView group : view.groups()) {
             Optional<SnapshotReport> report =
-                    group.grant()
-                            .map(grant -> group.volumeGroups().get(grant.primary()))
-                            .map(VolumeGroup::status)
-                            .flatMap(status -> status.host().snapshots());
+                    group.primaryStatus().flatMap(status -> status.host().snapshots());
             if (report.filter(SnapshotReport::fallback).isPresent()) {
                 String message =
                         "snapshots of group %s freeze its pods instead: %s"
                                 .formatted(group.name().group(), report.get().reason());
-                return Condition.of(TYPE, false, "FellBack", message, now).mergeInto(conditions);
+                conditions.set(TYPE, false, "FellBack", message);
+                return;
             }
             report.map(SnapshotReport::source)
                     .filter(source -> source != SnapshotReport.Source.Freeze)
                     .ifPresent(source -> sources.add(source.name()));
         }
         if (sources.isEmpty()) {
-            return conditions.stream().filter(condition -> !condition.type().equals(TYPE)).toList();
+            conditions.remove(TYPE);
+        } else {
+            conditions.set(TYPE, true, sources.getFirst(), "the storage takes the snapshots");
         }
-        return Condition.of(TYPE, true, sources.getFirst(), "the storage takes the snapshots", now)
-                .mergeInto(conditions);
     }
 }

@@ -1,7 +1,6 @@
 package dev.portolan.replication.status;
 
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.resource.Condition;
 import dev.portolan.replication.planner.ReplicationPlanner;
 import dev.portolan.replication.recovery.GroupDecision;
 import dev.portolan.replication.recovery.RecoveryContext;
@@ -20,8 +19,8 @@ final class StorageClassCondition {
 
     private StorageClassCondition() {}
 
-    static List<Condition> update(
-            List<Condition> conditions, RecoveryContext context, List<GroupDecision> decisions) {
+    static void update(
+            ConditionList conditions, RecoveryContext context, List<GroupDecision> decisions) {
         ApplicationView view = context.view();
         Set<String> problems = new TreeSet<>();
         for (int i = 0; i < view.groups().size(); i++) {
@@ -39,16 +38,15 @@ final class StorageClassCondition {
             }
         }
         if (problems.isEmpty()) {
-            return conditions.stream().filter(condition -> !condition.type().equals(TYPE)).toList();
+            conditions.remove(TYPE);
+        } else {
+            conditions.set(
+                    TYPE,
+                    false,
+                    "StorageClassMissing",
+                    String.join("; ", problems)
+                            + "; correct storageClassMap in the ReplicationPolicy or"
+                            + " storageClasses in the MemberCluster");
         }
-        return Condition.of(
-                        TYPE,
-                        false,
-                        "StorageClassMissing",
-                        String.join("; ", problems)
-                                + "; correct storageClassMap in the ReplicationPolicy or"
-                                + " storageClasses in the MemberCluster",
-                        context.now().wall())
-                .mergeInto(conditions);
     }
 }

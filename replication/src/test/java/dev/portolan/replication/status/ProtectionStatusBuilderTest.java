@@ -88,7 +88,9 @@ class ProtectionStatusBuilderTest {
 
     private static List<Condition> snapshotConditions(
             List<Condition> before, ApplicationView.GroupView... groups) {
-        return SnapshotCondition.update(before, view(CONFIRMED, groups), Instant.EPOCH);
+        var conditions = new ConditionList(before, Instant.EPOCH);
+        SnapshotCondition.update(conditions, view(CONFIRMED, groups));
+        return conditions.toList();
     }
 
     private static ApplicationView.GroupView groupReporting(String group, SnapshotReport report) {
