@@ -187,7 +187,8 @@ public final class VolumeAgentCommand implements Callable<Integer> {
                 PeerTls.fromPem(readTls("ca.crt"), readTls("tls.crt"), readTls("tls.key"))
                         .refusing(Revocations.mountedAt(PEERS_DIRECTORY));
         VolumeAgentOptions options = VolumeAgentOptions.defaults(tls);
-        KubernetesDrillApi drills = lifecycle.add("drills", new KubernetesDrillApi(connection));
+        KubernetesDrillApi drills =
+                lifecycle.add("drills", new KubernetesDrillApi(connection, api));
         return () -> {
             VolumeAgent agent =
                     lifecycle.add(

@@ -1,10 +1,13 @@
 package dev.portolan.model.volume;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ImmutableCopy;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -182,6 +185,17 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
                     labels,
                     volumeMode,
                     source);
+        }
+
+        /** Returns the spec of a new PersistentVolumeClaim with this storage. */
+        public ObjectNode toClaimSpec() {
+            ObjectNode spec = Json.mapper().createObjectNode().put("volumeMode", volumeMode);
+            accessModes.forEach(spec.putArray("accessModes")::add);
+            spec.withObject("/resources/requests").put("storage", size);
+            if (!storageClass.isEmpty()) {
+                spec.put("storageClassName", storageClass);
+            }
+            return spec;
         }
     }
 

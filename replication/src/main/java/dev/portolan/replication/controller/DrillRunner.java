@@ -1,12 +1,13 @@
 package dev.portolan.replication.controller;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.MemberPort;
-import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.Placement;
@@ -17,14 +18,10 @@ import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
-import dev.portolan.model.resource.Write;
-import dev.portolan.model.resource.WriteOutcome;
 import dev.portolan.model.volume.DrillResult;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
@@ -43,7 +40,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -60,11 +56,9 @@ import java.util.stream.Stream;
 final class DrillRunner implements Reconciler<ResourceKey> {
     private static final Logger LOG = LoggerFactory.getLogger(DrillRunner.class);
 
-    private final ResourceStore store;
+    private final ReplicationControllers.Ports ports;
     private final MemberPort members;
     private final ApplicationViewReader reader;
-    private final EventSink events;
-    private final InstantSource clock;
     private final Duration interval;
     private final Term term;
     private final OperationStatusWriter writer;
@@ -74,14 +68,12 @@ final class DrillRunner implements Reconciler<ResourceKey> {
             ApplicationViewReader reader,
             Duration interval,
             Term term) {
-        store = ports.store();
+        this.ports = ports;
         members = ports.members();
-        events = ports.events();
-        clock = ports.clock();
         this.reader = reader;
         this.interval = interval;
         this.term = term;
-        writer = new OperationStatusWriter(store, events);
+        writer = new OperationStatusWriter(ports);
     }
 
     @Override
@@ -105,7 +97,7 @@ final class DrillRunner implements Reconciler<ResourceKey> {
         }
         List<RecoveryOperation> drills =
                 operations.stream().filter(RecoveryOperation::isDrill).toList();
-        Optional<StoredObject> application = store.get(key, ReadConsistency.LOCAL);
+        Optional<StoredObject> application = ports.get(key);
         if (application.isEmpty()) {
             writer.write(
                     OperationDecider.failAll(
@@ -115,7 +107,7 @@ final class DrillRunner implements Reconciler<ResourceKey> {
                                     + key.namespace()
                                     + " has no ProtectedApplication "
                                     + key.name(),
-                            clock.instant()));
+                            ports.clock().instant()));
         } else if (!drills.isEmpty()) {
             advance(application.get(), drills);
         }
@@ -131,7 +123,7 @@ final class DrillRunner implements Reconciler<ResourceKey> {
                                 drills,
                                 "Aborted",
                                 "the application is being deleted",
-                                clock.instant()));
+                                ports.clock().instant()));
                 return;
             }
             ApplicationView view =
@@ -148,14 +140,17 @@ final class DrillRunner implements Reconciler<ResourceKey> {
         } catch (DocumentException | IllegalArgumentException e) {
             writer.write(
                     OperationDecider.failAll(
-                            drills, "Aborted", String.valueOf(e.getMessage()), clock.instant()));
+                            drills,
+                            "Aborted",
+                            String.valueOf(e.getMessage()),
+                            ports.clock().instant()));
         }
     }
 
     private void advance(RecoveryOperation drill, ApplicationView view, Optional<String> other) {
         Optional<Document> workload = template(view.application().workloadKey());
         Status next =
-                DrillDecider.decide(drill, view, workload, other, clock.instant())
+                DrillDecider.decide(drill, view, workload, other, ports.clock().instant())
                         .orElseGet(() -> step(drill, view, workload.orElseThrow()));
         // The application gets the result first, because nothing repeats a step of an ended
         // operation.
@@ -189,7 +184,8 @@ final class DrillRunner implements Reconciler<ResourceKey> {
     }
 
     private Status blocked(RecoveryOperation drill, String message) {
-        return drill.status().running("Blocked", MessageText.abbreviate(message), clock.instant());
+        return drill.status()
+                .running("Blocked", MessageText.abbreviate(message), ports.clock().instant());
     }
 
     private Status step(
@@ -197,7 +193,7 @@ final class DrillRunner implements Reconciler<ResourceKey> {
         try {
             DrillObjects found = observe(drill, member, view);
             DrillProgress.Step step =
-                    DrillProgress.next(drill, view, workload, found, clock.instant());
+                    DrillProgress.next(drill, view, workload, found, ports.clock().instant());
             step.create().forEach(object -> members.apply(member, object, term));
             step.delete()
                     .forEach(pod ->
@@ -239,34 +235,24 @@ final class DrillRunner implements Reconciler<ResourceKey> {
                         view.placement().stream()
                                 .flatMap(placement -> placement.configuration().stream()))
                 .filter(key ->
-                        template(key)
-                                .filter(template ->
-                                        members.get(member, key)
-                                                .filter(copy ->
-                                                        !key.type().equals(ResourceType.NAMESPACES)
-                                                                || copy.labels()
-                                                                        .entrySet()
-                                                                        .containsAll(
-                                                                                template.labels()
-                                                                                        .entrySet()))
-                                                .isEmpty())
-                                .isPresent())
+                        template(key).filter(found -> !hasCopy(member, key, found)).isPresent())
                 .findFirst();
+    }
+
+    private boolean hasCopy(ClusterName member, ResourceKey key, Document template) {
+        Map<String, String> labels =
+                key.type().equals(ResourceType.NAMESPACES) ? template.labels() : Map.of();
+        return members.get(member, key)
+                .filter(copy -> copy.labels().entrySet().containsAll(labels.entrySet()))
+                .isPresent();
     }
 
     /** Returns false if the application has changed meanwhile. */
     private boolean recordResult(ResourceKey application, DrillResult result) {
-        Optional<StoredObject> stored = store.get(application, ReadConsistency.LOCAL);
-        if (stored.isEmpty()) {
-            return false;
-        }
-        Document content =
-                stored.get()
-                        .content()
-                        .edit(root ->
-                                root.withObject("/status").set("lastDrill", Json.tree(result)));
-        if (!(store.write(Write.update(application, content, stored.get().revision()))
-                instanceof WriteOutcome.Written)) {
+        Optional<StoredObject> stored = ports.get(application);
+        Consumer<ObjectNode> change =
+                root -> root.withObject("/status").set("lastDrill", Json.tree(result));
+        if (stored.isEmpty() || !ports.update(stored.get(), change)) {
             return false;
         }
         LOG.info(
@@ -274,15 +260,16 @@ final class DrillRunner implements Reconciler<ResourceKey> {
                 application,
                 result.passed(),
                 result.describe());
-        events.record(
-                stored.get(),
-                result.passed() ? Severity.Normal : Severity.Warning,
-                result.passed() ? "DrillPassed" : "DrillFailed",
-                result.describe());
+        ports.events()
+                .record(
+                        stored.get(),
+                        result.passed() ? Severity.Normal : Severity.Warning,
+                        result.passed() ? "DrillPassed" : "DrillFailed",
+                        result.describe());
         return true;
     }
 
     private Optional<Document> template(ResourceKey key) {
-        return store.get(key, ReadConsistency.LOCAL).map(StoredObject::content);
+        return ports.get(key).map(StoredObject::content);
     }
 }

@@ -10,7 +10,6 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
@@ -24,7 +23,6 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,9 +40,8 @@ final class DrillSweeper implements Reconciler<ResourceKey> {
     private static final Logger LOG = LoggerFactory.getLogger(DrillSweeper.class);
     private static final Duration FULL_SWEEP_INTERVAL = Duration.ofMinutes(1);
 
-    private final ResourceStore store;
+    private final ReplicationControllers.Ports ports;
     private final MemberPort members;
-    private final InstantSource clock;
     private final ReplicationOptions options;
     private final Term term;
 
@@ -52,9 +49,8 @@ final class DrillSweeper implements Reconciler<ResourceKey> {
     private final Map<ClusterName, Instant> activeUntil = new ConcurrentHashMap<>();
 
     DrillSweeper(ReplicationControllers.Ports ports, ReplicationOptions options, Term term) {
-        store = ports.store();
+        this.ports = ports;
         members = ports.members();
-        clock = ports.clock();
         this.options = options;
         this.term = term;
     }
@@ -73,7 +69,9 @@ final class DrillSweeper implements Reconciler<ResourceKey> {
                     .ifPresent(member -> {
                         activeUntil.put(
                                 member,
-                                clock.instant().plus(options.memberTimeout().multipliedBy(2)));
+                                ports.clock()
+                                        .instant()
+                                        .plus(options.memberTimeout().multipliedBy(2)));
                         enqueue.accept(MemberCluster.key(member));
                     });
         } else if (event.type() == WatchEvent.Type.ADDED) {
@@ -84,7 +82,7 @@ final class DrillSweeper implements Reconciler<ResourceKey> {
     @Override
     public ReconcileResult reconcile(ResourceKey key) {
         var member = new ClusterName(key.name());
-        Optional<StoredObject> stored = store.get(key, ReadConsistency.LOCAL);
+        Optional<StoredObject> stored = ports.get(key);
         if (stored.isEmpty()) {
             activeUntil.remove(member);
             return ReconcileResult.DONE;
@@ -101,12 +99,15 @@ final class DrillSweeper implements Reconciler<ResourceKey> {
                 .forEach(drill -> remove(drill, member));
         boolean isActive =
                 !drills.isEmpty()
-                        || clock.instant().isBefore(activeUntil.getOrDefault(member, Instant.MIN));
+                        || ports.clock()
+                                .instant()
+                                .isBefore(activeUntil.getOrDefault(member, Instant.MIN));
         return ReconcileResult.after(isActive ? options.reconcileInterval() : FULL_SWEEP_INTERVAL);
     }
 
     private boolean isRunning(Document drill, ClusterName member) {
-        return store
+        return ports
+                .store()
                 .list(ResourceType.RECOVERY_OPERATIONS, drill.namespace(), ReadConsistency.LOCAL)
                 .items()
                 .stream()

@@ -1,14 +1,8 @@
 package dev.portolan.replication.controller;
 
-import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.EventSink.Severity;
-import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
-import dev.portolan.model.resource.ReadConsistency;
-import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.resource.Write;
-import dev.portolan.model.resource.WriteOutcome;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.replication.operation.OperationUpdate;
 
@@ -22,19 +16,17 @@ import java.util.Optional;
 final class OperationStatusWriter {
     private static final Logger LOG = LoggerFactory.getLogger(OperationStatusWriter.class);
 
-    private final ResourceStore store;
-    private final EventSink events;
+    private final ReplicationControllers.Ports ports;
 
-    OperationStatusWriter(ResourceStore store, EventSink events) {
-        this.store = store;
-        this.events = events;
+    OperationStatusWriter(ReplicationControllers.Ports ports) {
+        this.ports = ports;
     }
 
     /** Writes the updates in order, and stops at the first operation that has changed meanwhile. */
     void write(List<OperationUpdate> updates) {
         for (OperationUpdate update : updates) {
             Optional<StoredObject> stored =
-                    store.get(update.operation().key(), ReadConsistency.LOCAL)
+                    ports.get(update.operation().key())
                             .filter(object ->
                                     RecoveryOperation.read(object.content())
                                             .equals(update.operation()));
@@ -46,9 +38,7 @@ final class OperationStatusWriter {
 
     private boolean write(StoredObject stored, OperationUpdate update) {
         RecoveryOperation.Status status = update.status();
-        Document content = stored.content().edit(root -> root.set("status", Json.tree(status)));
-        if (!(store.write(Write.update(stored.key(), content, stored.revision()))
-                instanceof WriteOutcome.Written)) {
+        if (!ports.update(stored, root -> root.set("status", Json.tree(status)))) {
             return false;
         }
         if (status.phase() != update.operation().status().phase()) {
@@ -65,13 +55,14 @@ final class OperationStatusWriter {
                     status.phase(),
                     status.reason(),
                     message);
-            events.record(
-                    stored,
-                    status.phase() == RecoveryOperation.Phase.Failed
-                            ? Severity.Warning
-                            : Severity.Normal,
-                    status.reason(),
-                    message);
+            ports.events()
+                    .record(
+                            stored,
+                            status.phase() == RecoveryOperation.Phase.Failed
+                                    ? Severity.Warning
+                                    : Severity.Normal,
+                            status.reason(),
+                            message);
         }
         return true;
     }

@@ -5,15 +5,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.MemberPort;
-import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Json;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
@@ -49,17 +46,12 @@ final class ProtectionFinalizer {
     private static final Logger LOG = LoggerFactory.getLogger(ProtectionFinalizer.class);
     private static final String FINALIZER = "portolan.dev/protection";
 
-    private final ResourceStore store;
+    private final ReplicationControllers.Ports ports;
     private final MemberPort members;
-    private final EpochStore epochs;
-    private final EventSink events;
 
-    ProtectionFinalizer(
-            ResourceStore store, MemberPort members, EpochStore epochs, EventSink events) {
-        this.store = store;
-        this.members = members;
-        this.epochs = epochs;
-        this.events = events;
+    ProtectionFinalizer(ReplicationControllers.Ports ports) {
+        this.ports = ports;
+        members = ports.members();
     }
 
     /**
@@ -104,9 +96,7 @@ final class ProtectionFinalizer {
                 StaleVolumeCheck.isOnHold(status)
                         ? Optional.empty()
                         : ReleaseCheck.reasonToWait(
-                                view,
-                                runningOn(view, workload),
-                                store.get(workload, ReadConsistency.LOCAL).isPresent());
+                                view, runningOn(view, workload), ports.get(workload).isPresent());
         if (wait.isEmpty()) {
             release(stored, view, term);
             return false;
@@ -142,13 +132,15 @@ final class ProtectionFinalizer {
         }
         List<ClusterName> stale = StaleVolumeCheck.membersWithStaleClaims(view);
         if (!stale.isEmpty()) {
-            events.record(
-                    stored,
-                    Severity.Warning,
-                    "StaleClaims",
-                    "outdated claims remain on "
-                            + stale
-                            + "; delete them there, or the workload may one day start from them");
+            ports.events()
+                    .record(
+                            stored,
+                            Severity.Warning,
+                            "StaleClaims",
+                            "outdated claims remain on "
+                                    + stale
+                                    + "; delete them there, or the workload may one day start from"
+                                    + " them");
         }
         for (GroupView group : view.groups()) {
             deleteObjects(group, term);
@@ -181,12 +173,13 @@ final class ProtectionFinalizer {
                 if (!releaseGrant(grant, "the workload was scaled down", term)) {
                     return false;
                 }
-                events.record(
-                        stored,
-                        Severity.Normal,
-                        "GroupReleased",
-                        "the workload was scaled down, so group %s is no longer protected; its claims stay on %s"
-                                .formatted(group.name().group(), grant.primary()));
+                ports.events()
+                        .record(
+                                stored,
+                                Severity.Normal,
+                                "GroupReleased",
+                                "the workload was scaled down, so group %s is no longer protected; its claims stay on %s"
+                                        .formatted(group.name().group(), grant.primary()));
                 LOG.info("event=group-released group={} reason=\"scale-down\"", group.name());
             }
             deleteObjects(group, term);
@@ -198,18 +191,20 @@ final class ProtectionFinalizer {
         deleteVolumeGroups(group, term);
         group.lease()
                 .ifPresent(lease ->
-                        store.write(new Write.Delete(lease.lease().key(), Optional.empty())));
+                        ports.store()
+                                .write(new Write.Delete(lease.lease().key(), Optional.empty())));
     }
 
     private boolean releaseGrant(Grant grant, String cause, Term term) {
         String reason = GrantCause.RELEASE.formatReason(cause);
-        return epochs.raise(
-                        grant.group(),
-                        grant.epoch(),
-                        grant.primary(),
-                        Generation.NONE,
-                        reason,
-                        term)
+        return ports.epochs()
+                        .raise(
+                                grant.group(),
+                                grant.epoch(),
+                                grant.primary(),
+                                Generation.NONE,
+                                reason,
+                                term)
                 instanceof EpochStore.Raised;
     }
 
@@ -238,11 +233,11 @@ final class ProtectionFinalizer {
      * Updates the object. After a conflict, the next reconciliation starts from the newer version.
      */
     private void update(StoredObject stored, Consumer<ObjectNode> change) {
-        store.write(Write.update(stored.key(), stored.content().edit(change), stored.revision()));
+        ports.update(stored, change);
     }
 
     private boolean delete(StoredObject stored) {
-        return store.write(Write.delete(stored.key(), stored.revision()))
+        return ports.store().write(Write.delete(stored.key(), stored.revision()))
                 instanceof WriteOutcome.Written;
     }
 

@@ -8,12 +8,9 @@ import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.WatchEvent;
-import dev.portolan.model.volume.EpochStore;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
@@ -23,7 +20,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,10 +33,8 @@ import java.util.function.Consumer;
 final class ReleasedGroupSweeper implements Reconciler<ResourceKey> {
     private static final Logger LOG = LoggerFactory.getLogger(ReleasedGroupSweeper.class);
 
-    private final ResourceStore store;
+    private final ReplicationControllers.Ports ports;
     private final MemberPort members;
-    private final EpochStore epochs;
-    private final InstantSource clock;
     private final Duration readyFor;
     private final Duration interval;
     private final Term term;
@@ -51,10 +45,8 @@ final class ReleasedGroupSweeper implements Reconciler<ResourceKey> {
      */
     ReleasedGroupSweeper(
             ReplicationControllers.Ports ports, Duration readyFor, Duration interval, Term term) {
-        store = ports.store();
+        this.ports = ports;
         members = ports.members();
-        epochs = ports.epochs();
-        clock = ports.clock();
         this.readyFor = readyFor;
         this.interval = interval;
         this.term = term;
@@ -72,13 +64,11 @@ final class ReleasedGroupSweeper implements Reconciler<ResourceKey> {
 
     @Override
     public ReconcileResult reconcile(ResourceKey key) {
-        Optional<MemberCluster> member =
-                store.get(key, ReadConsistency.LOCAL)
-                        .map(stored -> MemberCluster.read(stored.content()));
+        Optional<MemberCluster> member = ports.member(key);
         if (member.isEmpty() || member.get().lacksApi(VolumeGroup.API)) {
             return ReconcileResult.DONE;
         }
-        if (member.get().hasBeenReadyFor(readyFor, clock.instant())
+        if (member.get().hasBeenReadyFor(readyFor, ports.clock().instant())
                 && members.mayHave(
                         member.get().name(), ResourceType.VOLUME_GROUPS, this::isReleased)) {
             sweep(member.get().name());
@@ -105,9 +95,9 @@ final class ReleasedGroupSweeper implements Reconciler<ResourceKey> {
                         ResourceType.PROTECTED_APPLICATIONS,
                         group.namespace(),
                         group.application());
-        return (group.belongsToFurtherPod()
-                        || store.get(application, ReadConsistency.LOCAL).isEmpty())
-                && epochs.current(group)
+        return (group.belongsToFurtherPod() || ports.get(application).isEmpty())
+                && ports.epochs()
+                        .current(group)
                         .filter(Grant::isReleased)
                         .filter(grant -> spec.epoch().compareTo(grant.epoch()) < 0)
                         .isPresent();

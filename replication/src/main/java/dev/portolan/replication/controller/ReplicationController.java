@@ -4,9 +4,7 @@ import com.google.common.collect.Comparators;
 
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
-import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.Term;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -22,7 +20,6 @@ import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationViewReader;
 
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -36,11 +33,9 @@ import java.util.function.Consumer;
  * its members, because leases and failovers depend on time. So no act rests on a cache.
  */
 final class ReplicationController implements Reconciler<ResourceKey> {
-    private final ResourceStore store;
-    private final InstantSource clock;
+    private final ReplicationControllers.Ports ports;
     private final Duration interval;
     private final Duration maxRest;
-    private final MemberPort members;
     private final RestingApplications resting = new RestingApplications();
     private final Term term;
     private final ReplicationReconciler reconciler;
@@ -56,18 +51,15 @@ final class ReplicationController implements Reconciler<ResourceKey> {
             ApplicationViewReader reader,
             ReplicationOptions options,
             Term term) {
-        store = ports.store();
-        clock = ports.clock();
+        this.ports = ports;
         interval = options.reconcileInterval();
         maxRest = options.statusInterval();
-        members = ports.members();
         this.term = term;
         this.reader = reader;
         reconciler = new ReplicationReconciler(options);
-        runner =
-                new ReplicationEffectRunner(store, ports.members(), ports.epochs(), ports.events());
-        operationWriter = new OperationStatusWriter(store, ports.events());
-        finalizer = new ProtectionFinalizer(store, ports.members(), ports.epochs(), ports.events());
+        runner = new ReplicationEffectRunner(ports);
+        operationWriter = new OperationStatusWriter(ports);
+        finalizer = new ProtectionFinalizer(ports);
     }
 
     @Override
@@ -87,12 +79,13 @@ final class ReplicationController implements Reconciler<ResourceKey> {
 
     @Override
     public List<ResourceStore.Subscription> subscribe(Consumer<ResourceKey> enqueue) {
-        return List.of(members.subscribe(object -> resting.ownersOf(object).forEach(enqueue)));
+        return List.of(
+                ports.members().subscribe(object -> resting.ownersOf(object).forEach(enqueue)));
     }
 
     @Override
     public ReconcileResult reconcile(ResourceKey key) throws InterruptedException {
-        Optional<StoredObject> stored = store.get(key, ReadConsistency.LOCAL);
+        Optional<StoredObject> stored = ports.get(key);
         if (stored.isEmpty()) {
             states.remove(key);
             resting.remove(key);
@@ -106,7 +99,7 @@ final class ReplicationController implements Reconciler<ResourceKey> {
             // before.
             resting.add(key, application);
             Optional<Duration> rest =
-                    store.get(key, ReadConsistency.LOCAL).equals(stored)
+                    ports.get(key).equals(stored)
                             ? tryRest(stored.get(), application)
                             : Optional.empty();
             if (rest.isPresent()) {
@@ -132,7 +125,8 @@ final class ReplicationController implements Reconciler<ResourceKey> {
                         .filter(read -> read.surplus().isEmpty())
                         .map(ApplicationViewReader.Result::view)
                         .filter(found ->
-                                ProtectionFinalizer.isPrepared(stored, found, clock.instant()));
+                                ProtectionFinalizer.isPrepared(
+                                        stored, found, ports.clock().instant()));
         if (view.isEmpty()) {
             return Optional.empty();
         }
@@ -156,7 +150,7 @@ final class ReplicationController implements Reconciler<ResourceKey> {
         return reconciler.reconcile(
                 states.getOrDefault(key, ReplicationReconciler.State.INITIAL),
                 view,
-                new ReconcileTime(clock.instant(), sinceStart()),
+                new ReconcileTime(ports.clock().instant(), sinceStart()),
                 term);
     }
 
@@ -170,10 +164,10 @@ final class ReplicationController implements Reconciler<ResourceKey> {
                             view.operations(),
                             "NotProtected",
                             view.application().status().reason(),
-                            clock.instant()));
+                            ports.clock().instant()));
         }
         if (!finalizer.releaseSurplus(stored, view, read.surplus(), term)
-                || !finalizer.prepare(stored, view, term, clock.instant())) {
+                || !finalizer.prepare(stored, view, term, ports.clock().instant())) {
             return;
         }
         ReplicationReconciler.Result result = decide(stored.key(), view);

@@ -2,14 +2,20 @@ package dev.portolan.replication.controller;
 
 import static dev.portolan.controller.Controller.Concurrency.PER_KEY;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Ticker;
 
 import dev.portolan.controller.Controller;
+import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.placement.PlacementPreview;
+import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Write;
+import dev.portolan.model.resource.WriteOutcome;
 import dev.portolan.model.volume.EpochStore;
 import dev.portolan.replication.ReplicationOptions;
 import dev.portolan.replication.view.ApplicationViewReader;
@@ -18,8 +24,10 @@ import dev.portolan.replication.view.PlacementVerdictCache;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The leader's controllers of volume replication. */
@@ -38,7 +46,22 @@ public final class ReplicationControllers {
             EpochStore epochs,
             PlacementPreview placements,
             EventSink events,
-            InstantSource clock) {}
+            InstantSource clock) {
+        Optional<StoredObject> get(ResourceKey key) {
+            return store.get(key, ReadConsistency.LOCAL);
+        }
+
+        Optional<MemberCluster> member(ResourceKey key) {
+            return get(key).map(stored -> MemberCluster.read(stored.content()));
+        }
+
+        /** Writes a change, and returns false if the object has changed since it was read. */
+        boolean update(StoredObject stored, Consumer<ObjectNode> change) {
+            Write write =
+                    Write.update(stored.key(), stored.content().edit(change), stored.revision());
+            return store.write(write) instanceof WriteOutcome.Written;
+        }
+    }
 
     /**
      * Returns the controllers. Each key has its own worker, so a slow member delays only the work

@@ -3,15 +3,11 @@ package dev.portolan.replication.controller;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.cluster.MemberException;
-import dev.portolan.model.cluster.MemberPort;
-import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
@@ -37,17 +33,10 @@ import java.util.List;
 final class ReplicationEffectRunner {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationEffectRunner.class);
 
-    private final ResourceStore store;
-    private final MemberPort members;
-    private final EpochStore epochs;
-    private final EventSink events;
+    private final ReplicationControllers.Ports ports;
 
-    ReplicationEffectRunner(
-            ResourceStore store, MemberPort members, EpochStore epochs, EventSink events) {
-        this.store = store;
-        this.members = members;
-        this.epochs = epochs;
-        this.events = events;
+    ReplicationEffectRunner(ReplicationControllers.Ports ports) {
+        this.ports = ports;
     }
 
     /** Returns false if an effect failed, and the remaining ones were skipped. */
@@ -80,13 +69,14 @@ final class ReplicationEffectRunner {
      * (epoch). Returns false if the expected epoch or the term is stale.
      */
     private boolean raiseEpoch(ReplicationEffect.RaiseEpoch raise, Term term) {
-        return switch (epochs.raise(
-                raise.group(),
-                raise.expected(),
-                raise.primary(),
-                raise.floor(),
-                raise.reason(),
-                term)) {
+        return switch (ports.epochs()
+                .raise(
+                        raise.group(),
+                        raise.expected(),
+                        raise.primary(),
+                        raise.floor(),
+                        raise.reason(),
+                        term)) {
             case EpochStore.Raised(EpochStore.Grant grant) -> {
                 LOG.info(
                         "event=epoch-raised group={} epoch={} primary={} floor={} reason=\"{}\"",
@@ -111,14 +101,14 @@ final class ReplicationEffectRunner {
     private boolean updateLease(ReplicationEffect.UpdateLease update) {
         VolumeLease lease = update.lease();
         Document content =
-                store.get(lease.key(), ReadConsistency.LOCAL)
+                ports.get(lease.key())
                         .map(current -> lease.mergeInto(current.content()))
                         .orElseGet(lease::toDocument);
         Write write =
                 update.expected()
                         .map(revision -> Write.update(lease.key(), content, revision))
                         .orElseGet(() -> Write.create(lease.key(), lease.toDocument()));
-        boolean written = store.write(write) instanceof WriteOutcome.Written;
+        boolean written = ports.store().write(write) instanceof WriteOutcome.Written;
         LOG.info(
                 "event={} group={} epoch={} holder={} terms=\"{}\"",
                 written ? "lease-updated" : "lease-update-conflicted",
@@ -135,7 +125,7 @@ final class ReplicationEffectRunner {
                 ObjectSkeleton.of(ResourceType.PORTOLAN_GROUP + "/v1alpha1", VolumeGroup.KIND, key);
         object.set("spec", Json.tree(apply.spec()));
         try {
-            members.apply(apply.member(), Document.wrap(object), term);
+            ports.members().apply(apply.member(), Document.wrap(object), term);
             // A primary's spec changes with every vote on its lease.
             LOG.atLevel(apply.spec().renewed() == 0 ? Level.INFO : Level.DEBUG)
                     .log(
@@ -154,11 +144,7 @@ final class ReplicationEffectRunner {
     }
 
     private boolean updateStatus(StoredObject application, ReplicationEffect.UpdateStatus update) {
-        Document content =
-                application.content().edit(root -> root.set("status", Json.tree(update.status())));
-        WriteOutcome outcome =
-                store.write(Write.update(application.key(), content, application.revision()));
-        return outcome instanceof WriteOutcome.Written;
+        return ports.update(application, root -> root.set("status", Json.tree(update.status())));
     }
 
     private void recordEvent(StoredObject application, RecordEvent event) {
@@ -168,6 +154,6 @@ final class ReplicationEffectRunner {
                 application.key().name(),
                 event.reason(),
                 event.message());
-        events.record(application, event.severity(), event.reason(), event.message());
+        ports.events().record(application, event.severity(), event.reason(), event.message());
     }
 }

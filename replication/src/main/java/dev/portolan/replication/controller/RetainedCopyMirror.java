@@ -10,9 +10,7 @@ import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.SystemObjects;
 import dev.portolan.model.resource.WatchEvent;
@@ -28,7 +26,6 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -53,10 +50,9 @@ final class RetainedCopyMirror implements Reconciler<ResourceKey> {
     /** An object that outlives its grace period by this much belongs to a node that is gone. */
     private static final Duration ABANDONED_AFTER = Duration.ofDays(1);
 
-    private final ResourceStore store;
+    private final ReplicationControllers.Ports ports;
     private final MemberPort members;
     private final ApplicationViewReader reader;
-    private final InstantSource clock;
     private final Duration interval;
     private final Term term;
 
@@ -70,9 +66,8 @@ final class RetainedCopyMirror implements Reconciler<ResourceKey> {
             ApplicationViewReader reader,
             Duration interval,
             Term term) {
-        store = ports.store();
+        this.ports = ports;
         members = ports.members();
-        clock = ports.clock();
         this.reader = reader;
         this.interval = interval;
         this.term = term;
@@ -99,7 +94,7 @@ final class RetainedCopyMirror implements Reconciler<ResourceKey> {
     @Override
     public ReconcileResult reconcile(ResourceKey key) {
         List<RetainedCopy> known = byMember.get(key);
-        Optional<MemberCluster> member = findMember(key);
+        Optional<MemberCluster> member = ports.member(key);
         if (member.isEmpty() || member.get().lacksApi(RetainedCopy.API)) {
             known.forEach(this::forget);
         } else if (member.get().isReady() && !isAtRest(member.get().name(), known)) {
@@ -131,12 +126,7 @@ final class RetainedCopyMirror implements Reconciler<ResourceKey> {
     }
 
     private boolean isAbandoned(RetainedCopy copy) {
-        return copy.status().keepUntil().plus(ABANDONED_AFTER).isBefore(clock.instant());
-    }
-
-    private Optional<MemberCluster> findMember(ResourceKey key) {
-        return store.get(key, ReadConsistency.LOCAL)
-                .map(stored -> MemberCluster.read(stored.content()));
+        return copy.status().keepUntil().plus(ABANDONED_AFTER).isBefore(ports.clock().instant());
     }
 
     private void mirror(ClusterName member, List<RetainedCopy> known) {
@@ -159,7 +149,7 @@ final class RetainedCopyMirror implements Reconciler<ResourceKey> {
             if (isAbandoned(copy)) {
                 members.delete(member, copy.key(), term);
             } else if (mirror.isEmpty()) {
-                create(copy, clock.instant());
+                create(copy, ports.clock().instant());
             } else if (!wanted.equals(copy.spec())) {
                 members.apply(
                         member,
@@ -188,19 +178,21 @@ final class RetainedCopyMirror implements Reconciler<ResourceKey> {
     }
 
     private void create(RetainedCopy copy, Instant now) {
-        store.write(
-                Write.create(
-                        copy.key(),
-                        SystemObjects.create(
-                                        ResourceType.PORTOLAN_GROUP + "/v1alpha1",
-                                        RetainedCopy.KIND,
-                                        copy.key(),
-                                        now)
-                                .edit(root -> root.set("status", Json.tree(copy.status())))));
+        ports.store()
+                .write(
+                        Write.create(
+                                copy.key(),
+                                SystemObjects.create(
+                                                ResourceType.PORTOLAN_GROUP + "/v1alpha1",
+                                                RetainedCopy.KIND,
+                                                copy.key(),
+                                                now)
+                                        .edit(root ->
+                                                root.set("status", Json.tree(copy.status())))));
     }
 
     private void forget(RetainedCopy copy) {
-        store.write(new Write.Delete(copy.key(), Optional.empty()));
+        ports.store().write(new Write.Delete(copy.key(), Optional.empty()));
     }
 
     /** Returns the transfer that the oldest running Restore from this copy needs. */
@@ -222,7 +214,7 @@ final class RetainedCopyMirror implements Reconciler<ResourceKey> {
                             .status()
                             .target()
                             .map(MemberCluster::key)
-                            .flatMap(this::findMember)
+                            .flatMap(ports::member)
                             .flatMap(primary -> receiverOf(primary, group))
                             .map(to ->
                                     new RetainedCopy.Transfer(chosen.getValue().generation(), to));

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -77,21 +78,18 @@ final class TemporaryObjects {
 
     Reference create(ResourceType type, String kind, Consumer<ObjectNode> content) {
         ResourceKey key = key(type, purpose.namePrefix + UUID.randomUUID());
-        Document object =
-                Document.empty()
-                        .edit(root -> {
-                            content.accept(root.put("kind", kind));
-                            ObjectNode metadata = root.withObject("/metadata");
-                            metadata.put("name", key.name());
-                            metadata.withObject("/labels").put(purpose.label, labelValue());
-                            metadata.putArray("ownerReferences")
-                                    .addObject()
-                                    .put("apiVersion", ResourceType.PORTOLAN_GROUP + "/v1alpha1")
-                                    .put("kind", VolumeGroup.KIND)
-                                    .put("name", VolumeGroup.objectName(group))
-                                    .put("uid", ownerUid);
-                        });
-        return new Reference(key, api.create(key, object).uid());
+        ObjectNode root = Json.mapper().createObjectNode();
+        content.accept(root.put("kind", kind));
+        ObjectNode metadata = root.withObject("/metadata");
+        metadata.put("name", key.name());
+        metadata.withObject("/labels").put(purpose.label, labelValue());
+        metadata.putArray("ownerReferences")
+                .addObject()
+                .put("apiVersion", ResourceType.PORTOLAN_GROUP + "/v1alpha1")
+                .put("kind", VolumeGroup.KIND)
+                .put("name", VolumeGroup.objectName(group))
+                .put("uid", ownerUid);
+        return new Reference(key, api.create(key, Document.wrap(root)).uid());
     }
 
     /** Creates a claim whose volume is provisioned for a node. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceType;
@@ -94,15 +95,8 @@ public final class DrillManifests {
     }
 
     private Document claim(VolumeGroup.ClaimStorage storage) {
-        ObjectNode spec = Json.mapper().createObjectNode();
-        spec.put("volumeMode", storage.volumeMode());
-        storage.accessModes().forEach(spec.putArray("accessModes")::add);
-        spec.withObject("/resources/requests").put("storage", storage.size());
-        if (!storage.storageClass().isEmpty()) {
-            spec.put("storageClassName", storage.storageClass());
-        }
-        return object(
-                "v1", "PersistentVolumeClaim", VolumeDrill.claimName(name, storage.claim()), spec);
+        String claim = VolumeDrill.claimName(name, storage.claim());
+        return object("v1", "PersistentVolumeClaim", claim, storage.toClaimSpec());
     }
 
     /**
@@ -177,14 +171,9 @@ public final class DrillManifests {
     }
 
     private Document object(String apiVersion, String kind, String objectName, ObjectNode spec) {
-        return Document.empty()
-                .edit(root -> {
-                    root.put("apiVersion", apiVersion).put("kind", kind).set("spec", spec);
-                    root.withObject("/metadata")
-                            .put("namespace", drill.namespace().name())
-                            .put("name", objectName)
-                            .set("labels", Json.tree(labels()));
-                });
+        ObjectNode root = ObjectSkeleton.of(apiVersion, kind, drill.namespace(), objectName);
+        root.withObject("/metadata").set("labels", Json.tree(labels()));
+        return Document.wrap(root.set("spec", spec));
     }
 
     /**

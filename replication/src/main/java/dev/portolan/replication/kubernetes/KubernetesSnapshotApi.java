@@ -1,21 +1,13 @@
 package dev.portolan.replication.kubernetes;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import dev.portolan.members.connect.ApiCatalog;
 import dev.portolan.members.connect.MemberApi;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.csi.SnapshotApi;
 
-import java.net.URLEncoder;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -44,28 +36,7 @@ public final class KubernetesSnapshotApi implements SnapshotApi {
         if (type.group().equals(GROUP_SNAPSHOTS.group()) && !discoverGroupSnapshots()) {
             return List.of();
         }
-        String query =
-                "%s?limit=%d&labelSelector=%s&continue="
-                        .formatted(
-                                resource(type).path(namespace.name(), ""),
-                                PAGE_SIZE,
-                                URLEncoder.encode(labelSelector, UTF_8));
-        List<Document> objects = new ArrayList<>();
-        long bytes = 0;
-        String next = "";
-        do {
-            Document page =
-                    api.read(query + URLEncoder.encode(next, UTF_8)).orElseGet(Document::empty);
-            bytes += page.treeBytes();
-            if (bytes > MAX_LIST_BYTES) {
-                throw new ReplicationException("there are too many " + type + " to list");
-            }
-            for (JsonNode item : page.items("items")) {
-                objects.add(Document.copyOf((ObjectNode) item));
-            }
-            next = page.text("metadata", "continue");
-        } while (!next.isEmpty());
-        return objects;
+        return api.list(resource(type), namespace, labelSelector, PAGE_SIZE, MAX_LIST_BYTES);
     }
 
     /**
@@ -100,9 +71,7 @@ public final class KubernetesSnapshotApi implements SnapshotApi {
 
     @Override
     public void delete(ResourceKey key, String uid) {
-        Document options =
-                Document.empty().edit(root -> root.withObject("/preconditions").put("uid", uid));
-        api.send("DELETE", path(key), options, 404, 409);
+        api.delete(path(key), uid);
     }
 
     private String path(ResourceKey key) {

@@ -1,9 +1,5 @@
 package dev.portolan.replication.kubernetes;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import dev.portolan.members.connect.ApiCatalog;
 import dev.portolan.members.connect.MemberApi;
 import dev.portolan.model.resource.Document;
@@ -11,8 +7,6 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.replication.csiaddons.StorageApi;
 import dev.portolan.replication.csiaddons.StorageKind;
 
-import java.net.URLEncoder;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,22 +21,7 @@ record KubernetesStorageApi(KubernetesVolumeApi api) implements StorageApi {
 
     @Override
     public List<Document> list(StorageKind kind, String labelSelector) {
-        List<Document> objects = new ArrayList<>();
-        String next = "";
-        do {
-            Document page =
-                    api.read(
-                                    "%s?limit=%d&labelSelector=%s&continue=%s"
-                                            .formatted(
-                                                    path(kind, Namespace.NONE, ""),
-                                                    PAGE_SIZE,
-                                                    URLEncoder.encode(labelSelector, UTF_8),
-                                                    URLEncoder.encode(next, UTF_8)))
-                            .orElse(Document.empty());
-            page.items("items").forEach(item -> objects.add(Document.wrap((ObjectNode) item)));
-            next = page.text("metadata", "continue");
-        } while (!next.isEmpty());
-        return objects;
+        return api.list(resource(kind), Namespace.NONE, labelSelector, PAGE_SIZE, Long.MAX_VALUE);
     }
 
     @Override
@@ -61,7 +40,10 @@ record KubernetesStorageApi(KubernetesVolumeApi api) implements StorageApi {
     }
 
     private static String path(StorageKind kind, Namespace namespace, String name) {
-        return new ApiCatalog.Resource(kind.type(), kind.version(), kind.name(), true)
-                .path(namespace.name(), name);
+        return resource(kind).path(namespace.name(), name);
+    }
+
+    private static ApiCatalog.Resource resource(StorageKind kind) {
+        return new ApiCatalog.Resource(kind.type(), kind.version(), kind.name(), true);
     }
 }

@@ -8,6 +8,7 @@ import dev.portolan.members.connect.MemberApi;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.informer.ObjectCache;
 import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
@@ -31,7 +32,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -100,15 +104,18 @@ public final class KubernetesVolumeApi implements MemberVolumeApi, NodeApi, Auto
         }
     }
 
+    static <T> List<T> listed(
+            ObjectCache cache, String plural, Class<T> type, Function<Document, T> reader) {
+        var objects = cache.objects();
+        if (objects.isEmpty()) {
+            throw new ReplicationException("the " + plural + " have not been listed yet");
+        }
+        return objects.get().stream().map(object -> object.decodeCached(type, reader)).toList();
+    }
+
     @Override
     public List<VolumeGroup> listGroups() {
-        return groups
-                .objects()
-                .orElseThrow(
-                        () -> new ReplicationException("the VolumeGroups have not been listed yet"))
-                .stream()
-                .map(group -> group.decodeCached(VolumeGroup.class, VolumeGroup::read))
-                .toList();
+        return listed(groups, "VolumeGroups", VolumeGroup.class, VolumeGroup::read);
     }
 
     @Override
@@ -181,34 +188,14 @@ public final class KubernetesVolumeApi implements MemberVolumeApi, NodeApi, Auto
             grow(key, existing.get(), storage.size());
             return;
         }
-        create(
-                key,
-                Document.empty()
-                        .edit(claim -> {
-                            claim.put("apiVersion", "v1").put("kind", "PersistentVolumeClaim");
-                            claim.withObject("/metadata")
-                                    .put("name", storage.claim())
-                                    .set("labels", Json.tree(storage.labels()));
-                            ObjectNode spec =
-                                    claim.withObject("/spec")
-                                            .put("volumeMode", storage.volumeMode());
-                            storage.accessModes().forEach(spec.putArray("accessModes")::add);
-                            spec.withObject("/resources/requests").put("storage", storage.size());
-                            if (!storage.storageClass().isEmpty()) {
-                                spec.put("storageClassName", storage.storageClass());
-                            }
-                        }));
+        ObjectNode claim = ObjectSkeleton.of("v1", "PersistentVolumeClaim", key);
+        claim.withObject("/metadata").set("labels", Json.tree(storage.labels()));
+        create(key, Document.wrap(claim.set("spec", storage.toClaimSpec())));
     }
 
     @Override
     public List<RetainedCopy> listRetainedCopies() {
-        return retainedCopies
-                .objects()
-                .orElseThrow(() ->
-                        new ReplicationException("the RetainedCopies have not been listed yet"))
-                .stream()
-                .map(copy -> copy.decodeCached(RetainedCopy.class, RetainedCopy::read))
-                .toList();
+        return listed(retainedCopies, "RetainedCopies", RetainedCopy.class, RetainedCopy::read);
     }
 
     @Override
@@ -262,15 +249,52 @@ public final class KubernetesVolumeApi implements MemberVolumeApi, NodeApi, Auto
 
     @Override
     public void delete(ResourceKey key, String uid) {
+        delete(corePath(key, key.name()), uid);
+    }
+
+    void delete(String path, String uid) {
         Document options =
                 Document.empty().edit(root -> root.withObject("/preconditions").put("uid", uid));
-        send("DELETE", corePath(key, key.name()), options, 404, 409);
+        send("DELETE", path, options, 404, 409);
     }
 
     Optional<Document> read(String path) {
         return Optional.of(send("GET", path, null, 404))
                 .filter(MemberApi.Response::isSuccess)
                 .map(MemberApi.Response::body);
+    }
+
+    /** Lists a collection page by page, and fails if it is larger than {@code maxBytes}. */
+    List<Document> list(
+            ApiCatalog.Resource resource,
+            Namespace namespace,
+            String labelSelector,
+            int pageSize,
+            long maxBytes) {
+        String query =
+                "%s?limit=%d&labelSelector=%s&continue="
+                        .formatted(
+                                resource.path(namespace.name(), ""),
+                                pageSize,
+                                URLEncoder.encode(labelSelector, StandardCharsets.UTF_8));
+        List<Document> objects = new ArrayList<>();
+        long bytes = 0;
+        String next = "";
+        do {
+            Document page =
+                    read(query + URLEncoder.encode(next, StandardCharsets.UTF_8))
+                            .orElseGet(Document::empty);
+            bytes += page.treeBytes();
+            if (bytes > maxBytes) {
+                throw new ReplicationException(
+                        "there are too many " + resource.type() + " to list");
+            }
+            for (JsonNode item : page.items("items")) {
+                objects.add(Document.copyOf((ObjectNode) item));
+            }
+            next = page.text("metadata", "continue");
+        } while (!next.isEmpty());
+        return objects;
     }
 
     /** Returns a successful response, or one with an expected error code. */

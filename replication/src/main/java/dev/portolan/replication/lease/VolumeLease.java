@@ -1,8 +1,7 @@
 package dev.portolan.replication.lease;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
@@ -126,16 +125,8 @@ public record VolumeLease(GroupName group, Epoch epoch, ClusterName holder, List
 
     /** Returns a new Lease object. */
     public Document toDocument() {
-        ObjectNode lease =
-                Json.mapper()
-                        .createObjectNode()
-                        .put("apiVersion", "coordination.k8s.io/v1")
-                        .put("kind", "Lease");
-        ResourceKey key = key();
-        lease.withObject("/metadata")
-                .put("namespace", key.namespace().name())
-                .put("name", key.name());
-        return mergeInto(Document.wrap(lease));
+        return mergeInto(
+                Document.wrap(ObjectSkeleton.of("coordination.k8s.io/v1", "Lease", key())));
     }
 
     /** Returns {@code current} with this record's values. Other fields are preserved. */

@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.GateContainer;
@@ -39,37 +41,34 @@ public record HolderPod(String node, String image) {
     }
 
     public Document manifest(GroupClaims group, Predicate<String> isBlock) {
-        return Document.empty()
-                .edit(root -> {
-                    root.put("apiVersion", "v1").put("kind", "Pod");
-                    root.withObject("/metadata").put("name", key(group).name());
-                    root.withObject("/metadata/labels").put(LABEL, "true");
-                    ObjectNode spec = root.withObject("/spec");
-                    spec.put("nodeName", node).put("automountServiceAccountToken", false);
-                    spec.withArray("/tolerations").addObject().put("operator", "Exists");
-                    ObjectNode container = GateContainer.of(image);
-                    spec.withArray("/containers").add(container);
-                    for (int i = 0; i < group.claims().size(); i++) {
-                        spec.withArray("/volumes")
-                                .addObject()
-                                .put("name", "claim-" + i)
-                                .putObject("persistentVolumeClaim")
-                                .put("claimName", group.claims().get(i));
-                        if (isBlock.test(group.claims().get(i))) {
-                            container
-                                    .withArray("/volumeDevices")
-                                    .addObject()
-                                    .put("name", "claim-" + i)
-                                    .put("devicePath", "/claims/" + i);
-                        } else {
-                            container
-                                    .withArray("/volumeMounts")
-                                    .addObject()
-                                    .put("name", "claim-" + i)
-                                    .put("mountPath", "/claims/" + i)
-                                    .put("readOnly", true);
-                        }
-                    }
-                });
+        ObjectNode root = ObjectSkeleton.of("v1", "Pod", Namespace.NONE, key(group).name());
+        root.withObject("/metadata/labels").put(LABEL, "true");
+        ObjectNode spec = root.withObject("/spec");
+        spec.put("nodeName", node).put("automountServiceAccountToken", false);
+        spec.withArray("/tolerations").addObject().put("operator", "Exists");
+        ObjectNode container = GateContainer.of(image);
+        spec.withArray("/containers").add(container);
+        for (int i = 0; i < group.claims().size(); i++) {
+            spec.withArray("/volumes")
+                    .addObject()
+                    .put("name", "claim-" + i)
+                    .putObject("persistentVolumeClaim")
+                    .put("claimName", group.claims().get(i));
+            if (isBlock.test(group.claims().get(i))) {
+                container
+                        .withArray("/volumeDevices")
+                        .addObject()
+                        .put("name", "claim-" + i)
+                        .put("devicePath", "/claims/" + i);
+            } else {
+                container
+                        .withArray("/volumeMounts")
+                        .addObject()
+                        .put("name", "claim-" + i)
+                        .put("mountPath", "/claims/" + i)
+                        .put("readOnly", true);
+            }
+        }
+        return Document.wrap(root);
     }
 }
