@@ -47,7 +47,7 @@ final class BackgroundTransfer {
         this.environment = environment;
         this.sender = sender;
         this.pausePolls = pausePolls;
-        nextAttemptNanos = nanos();
+        nextAttemptNanos = environment.nanos();
     }
 
     /**
@@ -75,7 +75,7 @@ final class BackgroundTransfer {
 
     /** Starts an attempt, which calls {@link #send}, unless one is running or has just ended. */
     void tryStart(String group, Runnable attempt) {
-        if (!running && nanos() - nextAttemptNanos >= 0) {
+        if (!running && environment.nanos() - nextAttemptNanos >= 0) {
             running = true;
             Thread.ofPlatform()
                     .daemon()
@@ -97,7 +97,7 @@ final class BackgroundTransfer {
             failures.updateAndGet(count -> Math.min(count + 1, MAX_DOUBLINGS));
         } finally {
             nextAttemptNanos =
-                    nanos()
+                    environment.nanos()
                             + environment.options().pollInterval().toNanos()
                                     * pausePolls.applyAsInt(failures.get());
             running = false;
@@ -148,9 +148,5 @@ final class BackgroundTransfer {
                                                 + " is damaged or missing")),
                 primary,
                 Epoch.NONE);
-    }
-
-    private long nanos() {
-        return environment.ports().clock().nanos().getAsLong();
     }
 }

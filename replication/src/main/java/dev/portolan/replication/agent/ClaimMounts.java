@@ -52,4 +52,14 @@ public interface ClaimMounts {
         }
         return directories;
     }
+
+    /**
+     * Returns the directories of those claims that are mounted, under the keys of {@code claims}.
+     */
+    default Map<String, Path> mounted(Namespace namespace, Map<String, String> claims) {
+        Map<String, Path> directories = new HashMap<>();
+        claims.forEach((key, claim) ->
+                directory(namespace, claim).ifPresent(path -> directories.put(key, path)));
+        return directories;
+    }
 }

@@ -50,7 +50,7 @@ final class CsiAddonsEngine implements ReplicationEngine {
         EpochLedger ledger = parts.ledger().get();
         AgentAction action = ledger.nextAction(spec.promote());
         var trigger = new Trigger(ledger.epochSeen(), action, parts.generations().newest());
-        long now = environment.ports().clock().nanos().getAsLong();
+        long now = environment.nanos();
         if (!lastTrigger.equals(Optional.of(trigger))
                 || now - lastPassNanos >= interval(spec, action).toNanos()) {
             lastTrigger = Optional.of(trigger);

@@ -1,5 +1,7 @@
 package dev.portolan.replication.agent;
 
+import com.google.common.collect.Maps;
+
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeDrill;
 import dev.portolan.replication.ReplicationException;
@@ -76,17 +78,12 @@ public final class DrillRestorer {
     void poll() {
         Map<Request, VolumeDrill> open = new HashMap<>();
         for (VolumeDrill drill : api.list()) {
-            drill.spec().groups().keySet().stream()
-                    .filter(group -> !drill.status().groups().containsKey(group))
-                    .forEach(group ->
-                            open.put(
-                                    new Request(
-                                            drill.name(),
-                                            new GroupName(
-                                                    drill.namespace(),
-                                                    drill.spec().application(),
-                                                    group)),
-                                    drill));
+            for (String group : drill.spec().groups().keySet()) {
+                if (!drill.status().groups().containsKey(group)) {
+                    var name = new GroupName(drill.namespace(), drill.spec().application(), group);
+                    open.put(new Request(drill.name(), name), drill);
+                }
+            }
         }
         for (Request request : Set.copyOf(restores.keySet())) {
             if (!open.containsKey(request)) {
@@ -126,11 +123,9 @@ public final class DrillRestorer {
     /** Returns the drill's volumes by the names of the real claims, if all are mounted. */
     private Optional<Map<String, Path>> mounted(VolumeDrill drill, GroupName group) {
         List<String> claims = drill.spec().groups().getOrDefault(group.group(), List.of());
-        Map<String, Path> volumes = new HashMap<>();
-        for (String claim : claims) {
-            mounts.directory(drill.namespace(), VolumeDrill.claimName(drill.name(), claim))
-                    .ifPresent(path -> volumes.put(claim, path));
-        }
+        Map<String, String> names =
+                Maps.toMap(claims, claim -> VolumeDrill.claimName(drill.name(), claim));
+        Map<String, Path> volumes = mounts.mounted(drill.namespace(), names);
         return volumes.keySet().containsAll(claims) ? Optional.of(volumes) : Optional.empty();
     }
 

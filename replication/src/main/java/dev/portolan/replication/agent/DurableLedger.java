@@ -26,18 +26,13 @@ final class DurableLedger {
     private final PodFence pods;
 
     DurableLedger(
-            ClusterName self,
-            GroupName group,
-            LedgerFile file,
-            GroupWriteGate gate,
-            MemberWriteGate memberGate,
-            PodFence pods) {
-        this.pods = pods;
-        this.self = self;
+            GroupEnvironment environment, GroupName group, LedgerFile file, GroupWriteGate gate) {
+        pods = environment.ports().node().pods();
+        self = environment.self();
         this.group = group;
         this.file = file;
         this.gate = gate;
-        this.memberGate = memberGate;
+        memberGate = environment.gate();
         memberGate.register(get(), gate);
     }
 

@@ -83,14 +83,7 @@ final class GroupAgent {
         imported = new ImportedGeneration(directory, environment.budget());
         generations = new LocalGenerations(store);
         gate = new GroupWriteGate(WriteFence.closed(initialLedger), ports.clock(), options);
-        ledger =
-                new DurableLedger(
-                        self,
-                        group,
-                        new LedgerFile(directory),
-                        gate,
-                        environment.gate(),
-                        ports.node().pods());
+        ledger = new DurableLedger(environment, group, new LedgerFile(directory), gate);
         volumes = new GroupVolumes(ports, ledger);
         pods = new GroupPods(ports, gate, volumes);
         var snapshotter = new GroupSnapshotter(ports, gate, volumes, pods, generations);
@@ -105,7 +98,7 @@ final class GroupAgent {
         nativeEngine =
                 new NativeEngine(environment, parts, snapshotter, storageSnapshotter, trials);
         csiAddonsEngine = new CsiAddonsEngine(environment, parts);
-        leaseRenewer = new VolumeLeaseRenewer(self, group, ports, gate, options);
+        leaseRenewer = new VolumeLeaseRenewer(environment, group, gate);
     }
 
     GroupName group() {

@@ -1,5 +1,7 @@
 package dev.portolan.replication.agent;
 
+import com.google.common.collect.Comparators;
+
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.HostRequest;
@@ -72,22 +74,17 @@ final class HostElection {
     static VolumeGroupStatus moved(
             VolumeGroupStatus status, HostRequest to, Generation usedGenerations) {
         VolumeGroupHost host = status.host();
-        Generation used =
-                usedGenerations.compareTo(host.usedGenerations()) > 0
-                        ? usedGenerations
-                        : host.usedGenerations();
-        return status.withFencing(status.epochSeen(), false, status.stepDown())
-                .withHost(
-                        new VolumeGroupHost(
-                                to.node(),
-                                to.address(),
-                                host.awaitingPod(),
-                                to.unguarded(),
-                                host.writer(),
-                                host.volumes(),
-                                used,
-                                Optional.empty(),
-                                Optional.empty()));
+        Generation used = Comparators.max(usedGenerations, host.usedGenerations());
+        VolumeGroupHost next =
+                host.with()
+                        .node(to.node())
+                        .address(to.address())
+                        .unguarded(to.unguarded())
+                        .usedGenerations(used)
+                        .request(Optional.empty())
+                        .snapshots(Optional.empty())
+                        .build();
+        return status.withWritable(false).withHost(next);
     }
 
     /** A lost writer may have sent snapshots that it never reported, at most one per second. */

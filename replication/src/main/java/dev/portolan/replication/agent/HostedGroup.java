@@ -138,30 +138,18 @@ final class HostedGroup implements AutoCloseable {
         Optional<VolumeGroup> cached = agent.desired();
         if (!store.isLoaded()) {
             VolumeGroup.LeaseStatus lease = agent.leaseRenewer().report();
-            environment
-                    .ports()
-                    .member()
-                    .updateStatus(
-                            agent.group(),
-                            stored ->
-                                    ifHost(stored)
-                                            .map(group ->
-                                                    group.status()
-                                                            .withLease(lease)
-                                                            .withTrial(VolumeGroup.TrialResult.NONE)
-                                                            .withMessage(loadProblem))
-                                            .filter(status -> !status.equals(stored.status())));
+            environment.updateStatusAsHost(
+                    agent.group(),
+                    stored ->
+                            Optional.of(
+                                            stored.status()
+                                                    .withLease(lease)
+                                                    .withTrial(VolumeGroup.TrialResult.NONE)
+                                                    .withMessage(loadProblem))
+                                    .filter(status -> !status.equals(stored.status())));
         } else if (cached.isPresent() && !statusFor(cached.get()).equals(cached.get().status())) {
-            environment
-                    .ports()
-                    .member()
-                    .updateStatus(agent.group(), stored -> ifHost(stored).map(this::statusFor));
+            environment.updateStatusAsHost(agent.group(), stored -> Optional.of(statusFor(stored)));
         }
-    }
-
-    private Optional<VolumeGroup> ifHost(VolumeGroup stored) {
-        return Optional.of(stored)
-                .filter(group -> group.status().host().node().equals(environment.node()));
     }
 
     private VolumeGroupStatus statusFor(VolumeGroup stored) {
@@ -206,16 +194,9 @@ final class HostedGroup implements AutoCloseable {
         if (prepareHandover(next)) {
             Generation used =
                     store.newest().map(newest -> newest.id().number()).orElse(Generation.NONE);
-            environment
-                    .ports()
-                    .member()
-                    .updateStatus(
-                            agent.group(),
-                            stored ->
-                                    ifHost(stored)
-                                            .map(group ->
-                                                    HostElection.moved(
-                                                            statusFor(group), next, used)));
+            environment.updateStatusAsHost(
+                    agent.group(),
+                    stored -> Optional.of(HostElection.moved(statusFor(stored), next, used)));
         }
     }
 

@@ -48,25 +48,19 @@ final class ImportedGeneration {
     synchronized Optional<GenerationStore> follow(Optional<Rollback> rollback) {
         Optional<RestorePoint.Source> source = rollback.flatMap(Rollback::source);
         Optional<Path> wanted =
-                source.map(from ->
-                        groupDirectory.resolve(
-                                PREFIX
-                                        + UUID.nameUUIDFromBytes(
-                                                (from + " " + rollback.orElseThrow().generation())
-                                                        .getBytes(StandardCharsets.UTF_8))));
+                source.map(from -> from + " " + rollback.orElseThrow().generation())
+                        .map(id -> UUID.nameUUIDFromBytes(id.getBytes(StandardCharsets.UTF_8)))
+                        .map(digest -> groupDirectory.resolve(PREFIX + digest));
         if (!closed && (mayHaveLeftovers || !wanted.equals(open.map(Open::directory)))) {
             open.ifPresent(current -> current.store().close());
             open = Optional.empty();
             mayHaveLeftovers = true;
             deleteAllBut(wanted);
-            open =
-                    wanted.map(directory ->
-                            new Open(
-                                    directory,
-                                    GenerationStore.open(
-                                            GroupName.parse(source.orElseThrow().group()),
-                                            directory,
-                                            budget)));
+            if (wanted.isPresent()) {
+                GroupName group = GroupName.parse(source.orElseThrow().group());
+                GenerationStore store = GenerationStore.open(group, wanted.get(), budget);
+                open = Optional.of(new Open(wanted.get(), store));
+            }
             mayHaveLeftovers = false;
         }
         return open.map(Open::store);

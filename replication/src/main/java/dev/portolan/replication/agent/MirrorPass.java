@@ -57,7 +57,7 @@ final class MirrorPass {
         spec = group.spec();
         settings = spec.mover().csiAddons().orElseThrow();
         ledger = parts.ledger().get();
-        api = environment.ports().member().storage();
+        api = environment.api().storage();
         claims = new MirroredClaims(api, group.namespace());
         fences = new NetworkFences(api, GroupName.parse(spec.group()));
     }
@@ -185,7 +185,8 @@ final class MirrorPass {
                 replications.stream().flatMap(each -> each.copyTime().stream()).toList();
         return times.isEmpty() || times.size() < replications.size()
                 ? Optional.empty()
-                : Optional.of(Collections.min(times)).filter(time -> !time.isAfter(now()));
+                : Optional.of(Collections.min(times))
+                        .filter(time -> !time.isAfter(environment.now()));
     }
 
     /** Demotes the unmounted volumes, and steps down once the peer has their last write. */
@@ -200,7 +201,8 @@ final class MirrorPass {
                     return await(replications, VolumeReplication::isDemotedAndInSync, "demote");
                 })
                 .orElseGet(() -> {
-                    Generation last = addRecord(describeVolumes(), /* demoted= */ true, now());
+                    Generation last =
+                            addRecord(describeVolumes(), /* demoted= */ true, environment.now());
                     parts.ledger().update(ledger.withStepDown(last));
                     return "";
                 });
@@ -260,7 +262,7 @@ final class MirrorPass {
         Optional<Instant> since = replication.resyncSince();
         if (since.isEmpty()) {
             if (replication.divergedIn().filter(spec.discardDivergences()::contains).isPresent()) {
-                replication.startResync(now());
+                replication.startResync(environment.now());
             }
         } else if (replication.isSecondary()
                 && records.newest()
@@ -336,9 +338,5 @@ final class MirrorPass {
                 .filter(done.negate())
                 .findFirst()
                 .map(pending -> pending.waitingTo(action));
-    }
-
-    private Instant now() {
-        return environment.ports().clock().wall().instant();
     }
 }

@@ -63,7 +63,7 @@ final class NodeGroups implements AutoCloseable {
         this.dataDirectory = dataDirectory;
         ledgers = new UnreadableLedgers(environment);
         retained = new RetainedStores(environment, dataDirectory);
-        api = environment.ports().member();
+        api = environment.api();
         pods = environment.ports().node().pods();
     }
 
@@ -157,17 +157,17 @@ final class NodeGroups implements AutoCloseable {
         if (running != null && !running.isLoaded()) {
             running.agent().leaseRenewer().observe(cached.spec());
         } else if (running != null
-                && isHost(cached)
+                && environment.isHost(cached)
                 && running.isReplicaOfEarlierApplication(cached.spec())) {
             // This member missed the end of that protection.
             forget(name, /* hostMoved= */ false);
-        } else if (running != null && isHost(cached)) {
+        } else if (running != null && environment.isHost(cached)) {
             running.agent().setDesired(cached);
             cached.status()
                     .host()
                     .request()
                     .ifPresent(next -> answerRequest(name, running, cached, next));
-        } else if (running != null || isHost(cached) || handedOver.contains(name)) {
+        } else if (running != null || environment.isHost(cached) || handedOver.contains(name)) {
             // The host seems to have changed. The cache may lag, so the API server decides.
             api.find(name).ifPresent(current -> followNewHost(name, current));
         } else {
@@ -176,7 +176,7 @@ final class NodeGroups implements AutoCloseable {
     }
 
     private void followNewHost(GroupName name, VolumeGroup current) {
-        if (!isHost(current)) {
+        if (!environment.isHost(current)) {
             // Without a host, the object was deleted and created again, which ended the protection.
             forget(name, /* hostMoved= */ !current.status().host().node().isEmpty());
         } else if (!hosted.containsKey(name)) {
@@ -216,7 +216,9 @@ final class NodeGroups implements AutoCloseable {
             hostlessSince.remove(name);
             return false;
         }
-        return Duration.between(hostlessSince.computeIfAbsent(name, _ -> now()), now())
+        return Duration.between(
+                                hostlessSince.computeIfAbsent(name, _ -> environment.now()),
+                                environment.now())
                         .abs()
                         .compareTo(FORMER_HOST_HEAD_START)
                 < 0;
@@ -241,7 +243,10 @@ final class NodeGroups implements AutoCloseable {
         if (elect(cached, self, local).isPresent()) {
             api.updateStatus(
                     name,
-                    current -> isHost(current) ? Optional.empty() : elect(current, self, local));
+                    current ->
+                            environment.isHost(current)
+                                    ? Optional.empty()
+                                    : elect(current, self, local));
         }
     }
 
@@ -253,7 +258,7 @@ final class NodeGroups implements AutoCloseable {
                 self,
                 local.present(),
                 host.isEmpty() ? Optional.empty() : downSince(host),
-                now());
+                environment.now());
     }
 
     private void answerRequest(
@@ -364,7 +369,7 @@ final class NodeGroups implements AutoCloseable {
     }
 
     private Optional<Instant> downSince(String node) {
-        Instant now = now();
+        Instant now = environment.now();
         nodeChecks
                 .values()
                 .removeIf(check ->
@@ -375,10 +380,6 @@ final class NodeGroups implements AutoCloseable {
                 .downSince();
     }
 
-    private boolean isHost(VolumeGroup group) {
-        return group.status().host().node().equals(environment.node());
-    }
-
     private GenerationStore store(GroupName name) {
         return stores.computeIfAbsent(
                 name, _ -> new GenerationStore(name, directory(name), environment.budget()));
@@ -387,10 +388,6 @@ final class NodeGroups implements AutoCloseable {
     private Path directory(GroupName name) {
         return dataDirectory.resolve(
                 name.namespace() + "_" + name.application() + "_" + name.group());
-    }
-
-    private Instant now() {
-        return environment.ports().clock().wall().instant();
     }
 
     @Override

@@ -99,7 +99,7 @@ final class RetainedStores {
     RetainedStores(GroupEnvironment environment, Path dataDirectory) {
         this.environment = environment;
         this.dataDirectory = dataDirectory;
-        api = environment.ports().member();
+        api = environment.api();
     }
 
     /** Stores a group's grace period, which is needed when its spec is gone. */
@@ -171,13 +171,7 @@ final class RetainedStores {
                         group.toString(),
                         listedPoints(store),
                         store.storedBytes(),
-                        environment
-                                .ports()
-                                .clock()
-                                .wall()
-                                .instant()
-                                .plus(keep)
-                                .truncatedTo(ChronoUnit.SECONDS));
+                        environment.now().plus(keep).truncatedTo(ChronoUnit.SECONDS));
         String prefix = (group.namespace() + "-" + group.application()).replace('.', '-');
         String name =
                 prefix.substring(0, Math.min(prefix.length(), MAX_NAME_PREFIX))
@@ -300,7 +294,7 @@ final class RetainedStores {
 
     /** Purges, sends and publishes the stores, and deletes the objects of those that are gone. */
     void poll() {
-        Instant now = environment.ports().clock().wall().instant();
+        Instant now = environment.now();
         for (Entry entry : entries.values()) {
             RetainedCopy.Status copy = entry.marker().copy();
             if (entry.handedOver().get() || copy.points().isEmpty()) {

@@ -1,5 +1,7 @@
 package dev.portolan.replication.agent;
 
+import static com.google.common.collect.Comparators.min;
+
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.SnapshotMethod;
 import dev.portolan.model.volume.SnapshotReport;
@@ -18,8 +20,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
@@ -308,10 +308,6 @@ final class StorageSnapshotter {
                                 report,
                                 failures,
                                 nanos() + retryAfter.toNanos()));
-    }
-
-    private static Duration min(Duration a, Duration b) {
-        return Collections.min(List.of(a, b));
     }
 
     private long nanos() {

@@ -242,15 +242,10 @@ final class TrialRunner {
                 spec.storage().stream()
                         .filter(claim -> !claim.volumeMode().equals("Block"))
                         .toList();
+        Map<String, String> names = new HashMap<>();
+        claims.forEach(claim -> names.put(claim.claim(), claim.claim()));
         Supplier<Map<String, Path>> existing =
-                () -> {
-                    Map<String, Path> directories = new HashMap<>();
-                    claims.forEach(claim ->
-                            ports.directories()
-                                    .directory(group.namespace(), claim.claim())
-                                    .ifPresent(path -> directories.put(claim.claim(), path)));
-                    return directories;
-                };
+                () -> ports.directories().mounted(group.namespace(), names);
         Optional<TrialVolumes> volumes = ports.node().trialVolumes();
         if (volumes.isEmpty() || existing.get().size() == claims.size()) {
             return existing;

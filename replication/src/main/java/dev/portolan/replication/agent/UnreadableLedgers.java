@@ -59,27 +59,15 @@ final class UnreadableLedgers {
         }
         // The other fields stay, because the ledger is rebuilt from them. No failover may choose
         // this copy.
-        environment
-                .ports()
-                .member()
-                .updateStatus(
-                        name,
-                        stored ->
-                                Optional.of(stored.status())
-                                        .filter(status ->
-                                                status.host().node().equals(environment.node())
-                                                        && !status.message().equals(message))
-                                        .map(status ->
-                                                status.withFencing(
-                                                                status.epochSeen(),
-                                                                false,
-                                                                status.stepDown())
-                                                        .withGeneration(
-                                                                status.generationEpoch(),
-                                                                status.generation(),
-                                                                status.cutTime(),
-                                                                false)
-                                                        .withMessage(message)));
+        environment.updateStatusAsHost(
+                name,
+                stored ->
+                        Optional.of(stored.status())
+                                .filter(status -> !status.message().equals(message))
+                                .map(status ->
+                                        status.withWritable(false)
+                                                .withVerified(false)
+                                                .withMessage(message)));
         return true;
     }
 

@@ -47,17 +47,12 @@ final class VolumeLeaseRenewer implements AutoCloseable {
     /** The threads and connections that ask the witnesses of one set of terms. */
     private record Polling(LeaseTerms terms, AgentLoops loops, List<WitnessClient> clients) {}
 
-    VolumeLeaseRenewer(
-            ClusterName self,
-            GroupName group,
-            AgentPorts ports,
-            GroupWriteGate gate,
-            VolumeAgentOptions options) {
-        this.self = self;
+    VolumeLeaseRenewer(GroupEnvironment environment, GroupName group, GroupWriteGate gate) {
+        self = environment.self();
         this.group = group;
-        this.ports = ports;
+        ports = environment.ports();
         this.gate = gate;
-        this.options = options;
+        options = environment.options();
     }
 
     /**

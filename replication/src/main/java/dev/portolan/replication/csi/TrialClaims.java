@@ -1,5 +1,7 @@
 package dev.portolan.replication.csi;
 
+import com.google.common.collect.Maps;
+
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -66,14 +68,8 @@ public final class TrialClaims implements TrialVolumes {
                                     claim.storageClass(), _ -> provision(objects, claim)))
                     .ifPresent(reference -> chosen.put(claim.claim(), reference));
         }
-        Supplier<Map<String, Path>> mounted =
-                () -> {
-                    Map<String, Path> directories = new HashMap<>();
-                    chosen.forEach((claim, reference) ->
-                            mounts.directory(group.namespace(), reference.key().name())
-                                    .ifPresent(path -> directories.put(claim, path)));
-                    return directories;
-                };
+        Map<String, String> names = Maps.transformValues(chosen, claim -> claim.key().name());
+        Supplier<Map<String, Path>> mounted = () -> mounts.mounted(group.namespace(), names);
         if (!chosen.isEmpty()) {
             // Each read fails if a claim is being deleted, which the pod would hold up.
             Set<Reference> used = Set.copyOf(chosen.values());
