@@ -184,14 +184,9 @@ final class AutoscalerReconciler {
     }
 
     private Optional<Placement> placement(StoredObject template) {
-        var workload =
-                new WorkloadRef(
-                        template.content().apiVersion(),
-                        template.content().kind(),
-                        template.key().namespace(),
-                        template.key().name());
+
         return ports.store()
-                .get(Placement.key(workload), ReadConsistency.LOCAL)
+                .get(Placement.key(WorkloadRef.of(template)), ReadConsistency.LOCAL)
                 .map(object -> Placement.read(object.content()));
     }
 }

@@ -137,9 +137,8 @@ final class LeaderLoops implements AutoCloseable {
     MemberLink link(ClusterName member) {
         return runningMembers
                 .orElseThrow(() ->
-                        new MemberException(
+                        MemberException.unreachable(
                                 member,
-                                MemberException.Reason.UNREACHABLE,
                                 "this control node connects to members only after it has reached a"
                                         + " leader"))
                 .link(member);

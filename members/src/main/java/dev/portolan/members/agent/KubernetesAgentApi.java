@@ -138,8 +138,7 @@ public final class KubernetesAgentApi implements MemberAgentApi {
     }
 
     private static ObjectNode newObject(String apiVersion, String kind, ResourceKey key) {
-        ObjectNode object =
-                Json.mapper().createObjectNode().put("apiVersion", apiVersion).put("kind", kind);
+        ObjectNode object = Json.object(apiVersion, kind);
         object.withObject("/metadata")
                 .put("namespace", key.namespace().name())
                 .put("name", key.name());

@@ -74,9 +74,7 @@ record ApiDiscovery(ClusterName member, MemberApi api, ApiCatalog cached) {
     private Document getDiscoveryDocument(String path, String accept) {
         return api.bodyIfFound(api.get(path, accept), "discover " + path)
                 .orElseThrow(() ->
-                        new MemberException(
-                                member,
-                                MemberException.Reason.REFUSED,
-                                "discover " + path + ": not found (HTTP 404)"));
+                        MemberException.refused(
+                                member, "discover " + path + ": not found (HTTP 404)"));
     }
 }

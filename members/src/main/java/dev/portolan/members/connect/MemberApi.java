@@ -100,8 +100,7 @@ public final class MemberApi {
      */
     public Document requireSuccess(String action, Response response) {
         if (!response.isSuccess()) {
-            throw new MemberException(
-                    member, MemberException.Reason.REFUSED, action + ": " + response.message());
+            throw MemberException.refused(member, action + ": " + response.message());
         }
         return response.body();
     }
@@ -162,9 +161,8 @@ public final class MemberApi {
             }
             bytes += page.body().treeBytes();
             if (bytes > MemberClientFactory.MEMORY_PER_MEMBER_BYTES) {
-                throw new MemberException(
+                throw MemberException.refused(
                         member,
-                        MemberException.Reason.REFUSED,
                         "the list of "
                                 + resource.type()
                                 + " exceeds the member's share of memory; raise the Java heap"
@@ -184,9 +182,8 @@ public final class MemberApi {
     }
 
     MemberException refused(String action, Response response) {
-        return new MemberException(
+        return MemberException.refused(
                 member,
-                MemberException.Reason.REFUSED,
                 action + ": " + RemediationHints.withHint(response.code(), response.message()));
     }
 

@@ -227,11 +227,7 @@ public final class MemberConnection implements AutoCloseable {
     }
 
     private MemberApi.Response sendStatus(String path, Document object, Document observed) {
-        var body =
-                Json.mapper()
-                        .createObjectNode()
-                        .put("apiVersion", object.apiVersion())
-                        .put("kind", object.kind());
+        var body = Json.object(object.apiVersion(), object.kind());
         body.withObject("/metadata")
                 .put("name", object.name())
                 .put("namespace", object.namespace().name())
@@ -313,11 +309,7 @@ public final class MemberConnection implements AutoCloseable {
             return;
         }
         if (read("api/v1/namespaces/" + namespace, "get namespace " + namespace).isEmpty()) {
-            var content =
-                    Json.mapper()
-                            .createObjectNode()
-                            .put("apiVersion", "v1")
-                            .put("kind", "Namespace");
+            var content = Json.object("v1", "Namespace");
             content.withObject("/metadata").put("name", namespace.name());
             if (namespace.equals(Namespace.SYSTEM)) {
                 // A member may be registered without a join. An unjoin removes only what has this
@@ -358,7 +350,7 @@ public final class MemberConnection implements AutoCloseable {
     private void requireAllowed(Document existing, WriteGuard guard) {
         Optional<String> refusal = guard.reasonToRefuse(existing);
         if (refusal.isPresent()) {
-            throw new MemberException(member, MemberException.Reason.REFUSED, refusal.get());
+            throw MemberException.refused(member, refusal.get());
         }
     }
 
@@ -375,12 +367,7 @@ public final class MemberConnection implements AutoCloseable {
     }
 
     private static Document deleteOptions(Document existing) {
-        var options =
-                Json.mapper()
-                        .createObjectNode()
-                        .put("apiVersion", "v1")
-                        .put("kind", "DeleteOptions")
-                        .put("propagationPolicy", "Background");
+        var options = Json.object("v1", "DeleteOptions").put("propagationPolicy", "Background");
         options.withObject("/preconditions")
                 .put("uid", existing.uid())
                 .put("resourceVersion", existing.text("metadata", "resourceVersion"));
@@ -388,8 +375,7 @@ public final class MemberConnection implements AutoCloseable {
     }
 
     private MemberException notServed(String action) {
-        return new MemberException(
-                member, MemberException.Reason.REFUSED, RemediationHints.notServed(action));
+        return MemberException.refused(member, RemediationHints.notServed(action));
     }
 
     @Override

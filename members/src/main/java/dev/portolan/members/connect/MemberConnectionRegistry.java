@@ -220,10 +220,8 @@ public final class MemberConnectionRegistry implements AutoCloseable {
     public StreamingClient streamingClient(ClusterName member) {
         return Optional.ofNullable(streamingClients.get(member))
                 .orElseThrow(() ->
-                        new MemberException(
-                                member,
-                                MemberException.Reason.UNREACHABLE,
-                                "there is no connection; see its Ready condition"));
+                        MemberException.unreachable(
+                                member, "there is no connection; see its Ready condition"));
     }
 
     /**
@@ -234,12 +232,8 @@ public final class MemberConnectionRegistry implements AutoCloseable {
     public MemberConnection connection(ClusterName member) {
         return switch (entries.get(member)) {
             case Open open -> open.connection();
-            case Unusable unusable ->
-                    throw new MemberException(
-                            member, MemberException.Reason.UNREACHABLE, unusable.message());
-            case null ->
-                    throw new MemberException(
-                            member, MemberException.Reason.UNREACHABLE, "no such MemberCluster");
+            case Unusable unusable -> throw MemberException.unreachable(member, unusable.message());
+            case null -> throw MemberException.unreachable(member, "no such MemberCluster");
         };
     }
 

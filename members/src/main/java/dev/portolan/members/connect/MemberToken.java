@@ -44,10 +44,8 @@ public record MemberToken(String value, Instant renewAfter) {
                 connection.api().send("POST", PATH, "application/json", request);
         String token = response.body().text("status", "token");
         if (!response.isSuccess() || token.isEmpty()) {
-            throw new MemberException(
-                    connection.member(),
-                    MemberException.Reason.REFUSED,
-                    "request a token: " + response.message());
+            throw MemberException.refused(
+                    connection.member(), "request a token: " + response.message());
         }
         long grantedSeconds =
                 response.body().at("spec", "expirationSeconds").asLong(lifetime.toSeconds());

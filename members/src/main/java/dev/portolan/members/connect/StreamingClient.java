@@ -137,8 +137,7 @@ public final class StreamingClient implements AutoCloseable {
 
     private synchronized HttpClient client(HttpVersion version) {
         if (closed) {
-            throw new MemberException(
-                    member, MemberException.Reason.UNREACHABLE, "the connection is closed");
+            throw MemberException.unreachable(member, "the connection is closed");
         }
         return clients.computeIfAbsent(version, this::newClient);
     }

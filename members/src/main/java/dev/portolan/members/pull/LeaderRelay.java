@@ -124,20 +124,13 @@ public final class LeaderRelay {
     }
 
     private boolean write(HostPort address) {
-        ObjectNode lease =
-                Json.mapper()
-                        .createObjectNode()
-                        .put("apiVersion", "coordination.k8s.io/v1")
-                        .put("kind", "Lease");
+        ObjectNode lease = Json.object("coordination.k8s.io/v1", "Lease");
         lease.putObject("metadata")
                 .put("name", LEASE.name())
                 .put("namespace", LEASE.namespace().name());
         lease.putObject("spec").put("holderIdentity", address.toString());
         Optional<StoredObject> existing = store.get(LEASE, ReadConsistency.LOCAL);
-        return store.write(
-                        existing.map(old ->
-                                        Write.update(LEASE, Document.wrap(lease), old.revision()))
-                                .orElseGet(() -> Write.create(LEASE, Document.wrap(lease))))
+        return store.write(Write.createOrUpdate(LEASE, Document.wrap(lease), existing))
                 instanceof WriteOutcome.Written;
     }
 

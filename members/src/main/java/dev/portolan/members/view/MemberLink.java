@@ -75,9 +75,8 @@ public record MemberLink(
     MemberException refusal(JsonResponse response) throws InterruptedException {
         String message = response.errorMessage();
         boolean lacksPermission = response.status() == 403 && message.contains("User \"");
-        return new MemberException(
+        return MemberException.refused(
                 member(),
-                MemberException.Reason.REFUSED,
                 lacksPermission
                         ? "Portolan's account in the member lacks a permission: "
                                 + message

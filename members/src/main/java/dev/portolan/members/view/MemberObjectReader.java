@@ -113,9 +113,8 @@ final class MemberObjectReader implements MemberObjectSource {
                 }
             }
         }
-        throw new MemberException(
+        throw MemberException.unreachable(
                 link.member(),
-                MemberException.Reason.UNREACHABLE,
                 "the list did not end within " + WATCH_DURATION.toMinutes() + " minutes");
     }
 

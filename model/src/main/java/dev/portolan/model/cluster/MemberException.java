@@ -23,6 +23,14 @@ public final class MemberException extends RuntimeException {
         this.reason = reason;
     }
 
+    public static MemberException unreachable(ClusterName member, String message) {
+        return new MemberException(member, Reason.UNREACHABLE, message);
+    }
+
+    public static MemberException refused(ClusterName member, String message) {
+        return new MemberException(member, Reason.REFUSED, message);
+    }
+
     public Reason reason() {
         return reason;
     }

@@ -325,6 +325,18 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
         return PlacementPolicy.keyOf(spec.policy());
     }
 
+    /** Returns the member clusters in the spec. */
+    public List<ClusterName> members() {
+        return spec.clusters().stream().map(ClusterReplicas::cluster).toList();
+    }
+
+    /** Returns true if the status has a true condition of a type. */
+    public boolean isTrue(String conditionType) {
+        return status.conditions().stream()
+                .anyMatch(
+                        condition -> condition.type().equals(conditionType) && condition.isTrue());
+    }
+
     public WorkloadRef workload() {
         return new WorkloadRef(
                 spec.workload().apiVersion(),

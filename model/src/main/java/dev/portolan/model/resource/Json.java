@@ -63,6 +63,11 @@ public final class Json {
         return MAPPER;
     }
 
+    /** Returns a new Kubernetes object that has only its type. */
+    public static ObjectNode object(String apiVersion, String kind) {
+        return mapper().createObjectNode().put("apiVersion", apiVersion).put("kind", kind);
+    }
+
     /** Encodes a value as a document. */
     public static Document document(Object value) {
         return Document.wrap(tree(value));

@@ -33,6 +33,13 @@ public sealed interface Write {
         return new Update(key, content, Optional.of(expected));
     }
 
+    /** Returns an update of the object as it was read, or a creation if there was none. */
+    static Write createOrUpdate(ResourceKey key, Document content, Optional<StoredObject> read) {
+        return read.isPresent()
+                ? update(key, content, read.get().revision())
+                : create(key, content);
+    }
+
     static Write delete(ResourceKey key, Revision expected) {
         return new Delete(key, Optional.of(expected));
     }

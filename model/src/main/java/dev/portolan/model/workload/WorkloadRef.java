@@ -2,13 +2,25 @@ package dev.portolan.model.workload;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.StoredObject;
 
 /**
  * A reference to an object that is scheduled, such as {@code apps/v1 Deployment boutique/frontend}.
  */
 public record WorkloadRef(String apiVersion, String kind, Namespace namespace, String name)
         implements Comparable<WorkloadRef> {
+    /** Returns the reference to a stored object. */
+    public static WorkloadRef of(StoredObject object) {
+        Document content = object.content();
+        return new WorkloadRef(
+                content.apiVersion(),
+                content.kind(),
+                object.key().namespace(),
+                object.key().name());
+    }
+
     /** Returns the name of the object's Placement, such as {@code frontend-deployment}. */
     public String placementName() {
         return name + "-" + kind.toLowerCase(java.util.Locale.ROOT);

@@ -1,7 +1,6 @@
 package dev.portolan.propagation.apply;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -34,6 +33,6 @@ public record PlacedWorkload(Placement placement, ResourceKey workload) {
     }
 
     public List<ClusterName> members() {
-        return placement.spec().clusters().stream().map(ClusterReplicas::cluster).toList();
+        return placement.members();
     }
 }

@@ -42,9 +42,7 @@ public record PropagationControlsReader(
     /** Returns true while the first start of a placed object waits for other workloads. */
     public static boolean awaitsStart(DesiredObject desired, Placement placement) {
         return ControlSettings.of(desired.template()).startsAfter()
-                && placement.status().conditions().stream()
-                        .noneMatch(condition ->
-                                condition.type().equals(Placement.STARTED) && condition.isTrue());
+                && !placement.isTrue(Placement.STARTED);
     }
 
     /**

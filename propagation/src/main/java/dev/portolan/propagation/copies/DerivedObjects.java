@@ -212,8 +212,7 @@ final class DerivedObjects {
             Collection<MemberCluster> members, FederationSnapshot snapshot) {
         List<LatencyPeer> peers =
                 members.stream().flatMap(member -> LatencyPeer.of(member).stream()).toList();
-        var object =
-                Json.mapper().createObjectNode().put("apiVersion", "v1").put("kind", "ConfigMap");
+        var object = Json.object("v1", "ConfigMap");
         var metadata =
                 object.withObject("/metadata")
                         .put("namespace", AgentObjects.PEERS.namespace().name())

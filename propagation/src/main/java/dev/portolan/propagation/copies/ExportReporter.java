@@ -76,7 +76,7 @@ public record ExportReporter(
     }
 
     private static ResourceKey keyOf(ServiceRef service) {
-        return new ResourceKey(ResourceType.SERVICE_EXPORTS, service.namespace(), service.name());
+        return service.key(ResourceType.SERVICE_EXPORTS);
     }
 
     @Override

@@ -82,11 +82,7 @@ public record MemberInventoryPlan(Map<ResourceKey, Document> objects, Set<Warnin
                         .filter(live -> live.name().equals(name) && !mayOverwrite(live, input))
                         .findAny();
         if (foreign.isEmpty()) {
-            ObjectNode property =
-                    Json.mapper()
-                            .createObjectNode()
-                            .put("apiVersion", apiVersion)
-                            .put("kind", "ClusterProperty");
+            ObjectNode property = Json.object(apiVersion, "ClusterProperty");
             property.putObject("spec").put("value", value);
             add(ResourceKey.of(ResourceType.CLUSTER_PROPERTIES, name), property, input);
         } else if (!foreign.get().text("spec", "value").equals(value)) {

@@ -41,14 +41,8 @@ final class ServiceIndex {
                 replaceReport(key, objects.find(key), outdated);
             }
         }
-        outdated.forEach(service ->
-                merge(
-                        service,
-                        objects.find(
-                                new ResourceKey(
-                                        ResourceType.SERVICE_EXPORTS,
-                                        service.namespace(),
-                                        service.name()))));
+        outdated.forEach(
+                service -> merge(service, objects.find(service.key(ResourceType.SERVICE_EXPORTS))));
         return services;
     }
 

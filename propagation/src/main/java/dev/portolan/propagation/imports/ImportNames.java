@@ -55,8 +55,7 @@ public final class ImportNames {
 
     /** Returns a new object with the metadata that marks it as part of an import. */
     static ObjectNode newObject(String apiVersion, String kind, ServiceRef imported, String name) {
-        ObjectNode object =
-                Json.mapper().createObjectNode().put("apiVersion", apiVersion).put("kind", kind);
+        ObjectNode object = Json.object(apiVersion, kind);
         ObjectNode metadata =
                 object.withObject("/metadata")
                         .put("namespace", imported.namespace().name())

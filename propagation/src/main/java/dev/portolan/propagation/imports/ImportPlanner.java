@@ -90,12 +90,7 @@ public final class ImportPlanner {
         }
 
         private Optional<Document> serviceImport(ServiceRef service) {
-            return Optional.ofNullable(
-                    liveObjects.get(
-                            new ResourceKey(
-                                    ResourceType.SERVICE_IMPORTS,
-                                    service.namespace(),
-                                    service.name())));
+            return Optional.ofNullable(liveObjects.get(service.key(ResourceType.SERVICE_IMPORTS)));
         }
 
         private Optional<Document> allocatedService(ServiceRef service) {

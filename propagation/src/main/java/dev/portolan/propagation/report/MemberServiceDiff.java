@@ -76,11 +76,7 @@ final class MemberServiceDiff {
                         : stored.orElseThrow()
                                 .content()
                                 .edit(root -> root.set("spec", Json.tree(service.spec())));
-        return Optional.of(
-                new Change(
-                        stored.<Write>map(object -> Write.update(key, content, object.revision()))
-                                .orElseGet(() -> Write.create(key, content)),
-                        reported));
+        return Optional.of(new Change(Write.createOrUpdate(key, content, stored), reported));
     }
 
     /**

@@ -43,12 +43,8 @@ public record ServiceImportReporter(LeaderContext leader) implements Reconciler<
                                     .forEach(enqueue);
                             change.services()
                                     .forEach(service ->
-                                            TYPES.forEach(type ->
-                                                    enqueue.accept(
-                                                            new ResourceKey(
-                                                                    type,
-                                                                    service.namespace(),
-                                                                    service.name()))));
+                                            TYPES.forEach(
+                                                    type -> enqueue.accept(service.key(type))));
                         }));
     }
 
@@ -87,11 +83,7 @@ public record ServiceImportReporter(LeaderContext leader) implements Reconciler<
 
     private static Optional<Write> importWrite(
             MergedExport service, Optional<StoredObject> before, Instant now) {
-        ResourceKey key =
-                new ResourceKey(
-                        ResourceType.SERVICE_IMPORTS,
-                        service.service().namespace(),
-                        service.service().name());
+        ResourceKey key = service.service().key(ResourceType.SERVICE_IMPORTS);
         Document base =
                 before.map(StoredObject::content)
                         .orElseGet(
@@ -111,11 +103,8 @@ public record ServiceImportReporter(LeaderContext leader) implements Reconciler<
                             .put("endpointSliceObjects", "Absent")
                             .set("conditions", Json.array(List.of(ready)));
                 });
-        if (before.isEmpty()) {
-            return Optional.of(Write.create(key, after));
-        }
-        return after.equals(before.get().content())
+        return before.isPresent() && after.equals(base)
                 ? Optional.empty()
-                : Optional.of(Write.update(key, after, before.get().revision()));
+                : Optional.of(Write.createOrUpdate(key, after, before));
     }
 }

@@ -100,26 +100,14 @@ final class StartCondition {
         if (JobOutcome.isFinished(stored)) {
             return JobOutcome.of(template).filter(JobOutcome::failed).map(_ -> "has failed");
         }
-        PlacedWorkload placed =
-                snapshot.placements()
-                        .get(
-                                Placement.key(
-                                        new WorkloadRef(
-                                                template.apiVersion(),
-                                                template.kind(),
-                                                key.namespace(),
-                                                key.name())));
+        PlacedWorkload placed = snapshot.placements().get(Placement.key(WorkloadRef.of(stored)));
         if (placed == null) {
             return Optional.of("is not placed");
         }
         if (key.type().equals(ResourceType.JOBS)) {
             return Optional.of("has not completed");
         }
-        boolean isHealthy =
-                placed.placement().status().conditions().stream()
-                        .anyMatch(condition ->
-                                condition.type().equals(Placement.HEALTHY) && condition.isTrue());
-        return isHealthy && hasReadyPods(key.type(), template)
+        return placed.placement().isTrue(Placement.HEALTHY) && hasReadyPods(key.type(), template)
                 ? Optional.empty()
                 : Optional.of("is not ready");
     }

@@ -81,10 +81,7 @@ final class TemplateStatusPlanner {
             Placement placement, DesiredObject desired, Map<ClusterName, Boolean> upToDate) {
         StoredObject stored = snapshot.objects().find(placement.key()).orElseThrow();
         // A new leader must not rewrite every Placement twice while it lists the members.
-        boolean wasApplied =
-                placement.status().conditions().stream()
-                        .anyMatch(condition ->
-                                condition.type().equals(Placement.APPLIED) && condition.isTrue());
+        boolean wasApplied = placement.isTrue(Placement.APPLIED);
         Map<ClusterName, Boolean> onTarget =
                 Maps.transformEntries(
                         upToDate,

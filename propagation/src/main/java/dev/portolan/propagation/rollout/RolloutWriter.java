@@ -66,11 +66,8 @@ record RolloutWriter(ResourceStore store, ResourceStore limitedStore) {
                                             Json.tree(workload.placement().spec().workload()));
                             root.set("status", Json.tree(status));
                         });
-        Write write =
-                workload.stored()
-                        .map(stored -> Write.update(key, content, stored.revision()))
-                        .orElseGet(() -> Write.create(key, content));
-        return store.write(write) instanceof WriteOutcome.Written;
+        return store.write(Write.createOrUpdate(key, content, workload.stored()))
+                instanceof WriteOutcome.Written;
     }
 
     private static void setOwner(ObjectNode root, Document workload) {

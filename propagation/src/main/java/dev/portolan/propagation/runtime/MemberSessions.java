@@ -43,9 +43,8 @@ final class MemberSessions implements MemberPort {
         return verified(member)
                 .map(MemberSession::connection)
                 .orElseThrow(() ->
-                        new MemberException(
+                        MemberException.unreachable(
                                 member,
-                                MemberException.Reason.UNREACHABLE,
                                 "its identity has not been checked on the current connection yet"));
     }
 

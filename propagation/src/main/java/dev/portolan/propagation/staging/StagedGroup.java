@@ -1,7 +1,6 @@
 package dev.portolan.propagation.staging;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.Revision;
@@ -56,7 +55,7 @@ final class StagedGroup {
                 .filter(status -> !status.isBypassedBy(workload.shares()))
                 .flatMap(Rollout.Status::members)
                 .forEach(member -> listed.put(member.cluster(), member.version()));
-        for (ClusterName member : membersOf(workload)) {
+        for (ClusterName member : workload.placement().members()) {
             Integer number = listed.get(member);
             in(member)
                     .assign(
@@ -105,7 +104,7 @@ final class StagedGroup {
                     (_, desired) -> desired.withPins(workloadPins(workload)));
             olderDependencies(workload)
                     .forEach(dependency -> keep(dependency, workload, byKey, objects));
-            for (ClusterName member : membersOf(workload)) {
+            for (ClusterName member : workload.placement().members()) {
                 pinConfiguration(workload, member, byKey, pins, objects);
             }
         }
@@ -125,7 +124,7 @@ final class StagedGroup {
                         version.map(known -> known.workloadPin(workload.template().content()))
                                 .orElseGet(Pin.Held::new);
         Map<ClusterName, Pin> byMember = new HashMap<>();
-        for (ClusterName member : membersOf(workload)) {
+        for (ClusterName member : workload.placement().members()) {
             byMember.put(member, pin.apply(in(member).versionOf(workload.template().key())));
         }
         return new ContentPins(byMember, pin.apply(workload.stable()));
@@ -146,7 +145,7 @@ final class StagedGroup {
             Function<ResourceKey, Optional<StoredObject>> objects) {
         ResourceKey key = dependency.key(workload.placement().namespace());
         List<ClusterName> targets =
-                membersOf(workload).stream().filter(dependency::goesTo).toList();
+                workload.placement().members().stream().filter(dependency::goesTo).toList();
         Optional.ofNullable(byKey.get(key))
                 .or(() -> objects.apply(key).map(StagedGroup::unplaced))
                 .filter(_ -> !RolloutSnapshot.isKey(key))
@@ -191,11 +190,5 @@ final class StagedGroup {
 
     private MemberVersions in(ClusterName member) {
         return members.computeIfAbsent(member, MemberVersions::new);
-    }
-
-    private static List<ClusterName> membersOf(StagedWorkload workload) {
-        return workload.placement().spec().clusters().stream()
-                .map(ClusterReplicas::cluster)
-                .toList();
     }
 }
