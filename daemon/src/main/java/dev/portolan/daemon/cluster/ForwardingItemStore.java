@@ -1,14 +1,11 @@
 package dev.portolan.daemon.cluster;
 
 import dev.portolan.dns.kubernetes.KubernetesSource;
+import dev.portolan.members.informer.NameOnlyItemStore;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
-import io.fabric8.kubernetes.api.model.GenericKubernetesResourceBuilder;
-import io.fabric8.kubernetes.client.informers.cache.ItemStore;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 
 import org.jspecify.annotations.Nullable;
@@ -26,10 +23,9 @@ import java.util.stream.Stream;
  * <p>The store hides changes from the informer, whose queue for event handlers has no bound. The
  * client reads on only after the listener returns, so a flood of changes meets backpressure.
  */
-final class ForwardingItemStore implements ItemStore<GenericKubernetesResource> {
+final class ForwardingItemStore extends NameOnlyItemStore {
     private static final Logger log = LoggerFactory.getLogger(ForwardingItemStore.class);
 
-    private final ResourceType type;
     private final KubernetesSource.Listener listener;
     private final KubernetesSerialization serialization;
     private final Map<String, String> versions = new ConcurrentHashMap<>();
@@ -38,15 +34,9 @@ final class ForwardingItemStore implements ItemStore<GenericKubernetesResource> 
             ResourceType type,
             KubernetesSource.Listener listener,
             KubernetesSerialization serialization) {
-        this.type = type;
+        super(type);
         this.listener = listener;
         this.serialization = serialization;
-    }
-
-    @Override
-    public String getKey(GenericKubernetesResource object) {
-        String namespace = object.getMetadata().getNamespace();
-        return (namespace == null ? "" : namespace) + "/" + object.getMetadata().getName();
     }
 
     /** Returns the object as its own predecessor, so that the informer queues no event. */
@@ -76,7 +66,7 @@ final class ForwardingItemStore implements ItemStore<GenericKubernetesResource> 
 
     @Override
     public @Nullable GenericKubernetesResource get(String key) {
-        return versions.containsKey(key) ? nameOnlyObject(key) : null;
+        return versions.containsKey(key) ? nameOnlyObject(parseKey(key)) : null;
     }
 
     @Override
@@ -86,32 +76,11 @@ final class ForwardingItemStore implements ItemStore<GenericKubernetesResource> 
 
     @Override
     public Stream<GenericKubernetesResource> values() {
-        return keySet().map(this::nameOnlyObject);
+        return keySet().map(key -> nameOnlyObject(parseKey(key)));
     }
 
     @Override
     public int size() {
         return versions.size();
-    }
-
-    @Override
-    public boolean isFullState() {
-        return false;
-    }
-
-    private ResourceKey parseKey(String key) {
-        int slash = key.indexOf('/');
-        return new ResourceKey(
-                type, Namespace.of(key.substring(0, slash)), key.substring(slash + 1));
-    }
-
-    private GenericKubernetesResource nameOnlyObject(String key) {
-        ResourceKey parsed = parseKey(key);
-        return new GenericKubernetesResourceBuilder()
-                .withNewMetadata()
-                .withNamespace(parsed.namespace().name())
-                .withName(parsed.name())
-                .endMetadata()
-                .build();
     }
 }

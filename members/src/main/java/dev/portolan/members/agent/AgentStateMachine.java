@@ -1,7 +1,11 @@
 package dev.portolan.members.agent;
 
+import com.google.common.collect.Comparators;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencySample;
+
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -39,6 +43,7 @@ final class AgentStateMachine {
      * @param reachability the reachability of each peer
      * @param lastReport the last report that was written
      */
+    @RecordBuilder
     record State(
             Map<ClusterName, LatencyPeer> peers,
             Map<ClusterName, LatencyWindow> windows,
@@ -48,26 +53,14 @@ final class AgentStateMachine {
             Instant peersDue,
             Instant reportDue,
             Map<ClusterName, PeerReachability> reachability,
-            AgentReport lastReport) {
+            AgentReport lastReport)
+            implements AgentStateMachineStateBuilder.With {
         State {
             peers = Map.copyOf(peers);
             windows = Map.copyOf(windows);
             probeDue = Map.copyOf(probeDue);
             probesInFlight = Set.copyOf(probesInFlight);
             reachability = Map.copyOf(reachability);
-        }
-
-        State withReportDue(Instant at) {
-            return new State(
-                    peers,
-                    windows,
-                    probeDue,
-                    probesInFlight,
-                    heartbeatDue,
-                    peersDue,
-                    at,
-                    reachability,
-                    lastReport);
         }
 
         static State initial(Instant now) {
@@ -108,68 +101,46 @@ final class AgentStateMachine {
 
     record WriteReport(AgentReport report) implements Effect {}
 
-    record Transition(State state, List<Effect> effects) {}
+    record Transition(State state, List<Effect> effects) {
+        static Transition to(State state) {
+            return new Transition(state, List.of());
+        }
+    }
 
     Transition step(State state, Input input, Instant now) {
         return switch (input) {
             case Tick() -> tick(state, now);
-            case PeersRead(List<LatencyPeer> peers) ->
-                    new Transition(withPeers(state, peers, now), List.of());
+            case PeersRead(List<LatencyPeer> peers) -> Transition.to(withPeers(state, peers, now));
             case ProbeSucceeded(ClusterName peer, double roundTripMillis) ->
-                    new Transition(recordLatency(state, peer, roundTripMillis, now), List.of());
+                    Transition.to(recordLatency(state, peer, roundTripMillis, now));
             case ProbeFailed(ClusterName peer) ->
-                    new Transition(
-                            completeProbe(
-                                    state,
-                                    peer,
-                                    state.windows(),
-                                    reachability -> reachability.afterProbe(false),
-                                    now),
-                            List.of());
+                    Transition.to(
+                            completeProbe(state, peer, known -> known.afterProbe(false), now));
             case ProbeInconclusive(ClusterName peer) ->
-                    new Transition(
-                            completeProbe(
-                                    state,
-                                    peer,
-                                    state.windows(),
-                                    reachability -> reachability,
-                                    now),
-                            List.of());
-            case ReportWritten(AgentReport report) ->
-                    new Transition(
-                            new State(
-                                    state.peers(),
-                                    state.windows(),
-                                    state.probeDue(),
-                                    state.probesInFlight(),
-                                    state.heartbeatDue(),
-                                    state.peersDue(),
-                                    state.reportDue(),
-                                    state.reachability(),
-                                    report),
-                            List.of());
+                    Transition.to(completeProbe(state, peer, known -> known, now));
+            case ReportWritten(AgentReport report) -> Transition.to(state.withLastReport(report));
         };
     }
 
     private Transition tick(State state, Instant now) {
         List<Effect> effects = new ArrayList<>();
-        Instant heartbeatDue = state.heartbeatDue();
-        Instant peersDue = state.peersDue();
-        Instant reportDue = state.reportDue();
-        if (!now.isBefore(heartbeatDue)) {
+        var next = state.with();
+        if (!now.isBefore(state.heartbeatDue())) {
             effects.add(new RenewHeartbeat());
-            heartbeatDue = now.plus(timing.heartbeatInterval());
+            next.heartbeatDue(now.plus(timing.heartbeatInterval()));
         }
-        if (!now.isBefore(peersDue)) {
+        if (!now.isBefore(state.peersDue())) {
             effects.add(new ReadPeers());
-            peersDue = now.plus(peerRetryInterval()); // a successful read reschedules this
+            next.peersDue(now.plus(peerRetryInterval())); // a successful read reschedules this
         }
-        if (!now.isBefore(reportDue)) {
+        if (!now.isBefore(state.reportDue())) {
             AgentReport report = new AgentReport(samples(state, now), unreachablePeers(state));
-            if (hasChanged(state.lastReport(), report)) {
+            // Any difference counts, even jitter. The report is stored only in the member, and
+            // its timestamps show that probing continues.
+            if (!report.equals(state.lastReport())) {
                 effects.add(new WriteReport(report));
             }
-            reportDue = now.plus(timing.reportInterval());
+            next.reportDue(now.plus(timing.reportInterval()));
         }
         Set<ClusterName> probesInFlight = new HashSet<>(state.probesInFlight());
         new TreeMap<>(state.peers())
@@ -180,18 +151,7 @@ final class AgentStateMachine {
                         probesInFlight.add(name);
                     }
                 });
-        return new Transition(
-                new State(
-                        state.peers(),
-                        state.windows(),
-                        state.probeDue(),
-                        probesInFlight,
-                        heartbeatDue,
-                        peersDue,
-                        reportDue,
-                        state.reachability(),
-                        state.lastReport()),
-                effects);
+        return new Transition(next.probesInFlight(probesInFlight).build(), effects);
     }
 
     /**
@@ -199,9 +159,7 @@ final class AgentStateMachine {
      * as it is just after joining.
      */
     private Duration peerRetryInterval() {
-        return timing.peerRefreshInterval().compareTo(timing.probeInterval()) < 0
-                ? timing.peerRefreshInterval()
-                : timing.probeInterval();
+        return Comparators.min(timing.peerRefreshInterval(), timing.probeInterval());
     }
 
     private State withPeers(State state, List<LatencyPeer> peers, Instant now) {
@@ -214,16 +172,13 @@ final class AgentStateMachine {
                                 || !byName.get(name).equals(state.peers().get(name)));
         Map<ClusterName, PeerReachability> reachability = new HashMap<>(state.reachability());
         reachability.keySet().removeIf(name -> !byName.containsKey(name));
-        return new State(
-                byName,
-                windows,
-                state.probeDue(),
-                state.probesInFlight(),
-                state.heartbeatDue(),
-                now.plus(peers.isEmpty() ? peerRetryInterval() : timing.peerRefreshInterval()),
-                state.reportDue(),
-                reachability,
-                state.lastReport());
+        Duration delay = peers.isEmpty() ? peerRetryInterval() : timing.peerRefreshInterval();
+        return state.with()
+                .peers(byName)
+                .windows(windows)
+                .peersDue(now.plus(delay))
+                .reachability(reachability)
+                .build();
     }
 
     private State recordLatency(
@@ -236,7 +191,7 @@ final class AgentStateMachine {
                     (window, _) -> window.plus(roundTripMillis, now));
         }
         return completeProbe(
-                state, peer, windows, reachability -> reachability.afterProbe(true), now);
+                state.withWindows(windows), peer, known -> known.afterProbe(true), now);
     }
 
     /**
@@ -244,11 +199,7 @@ final class AgentStateMachine {
      * first measurement, once no other first probe is in flight.
      */
     private State completeProbe(
-            State state,
-            ClusterName peer,
-            Map<ClusterName, LatencyWindow> windows,
-            UnaryOperator<PeerReachability> outcome,
-            Instant now) {
+            State state, ClusterName peer, UnaryOperator<PeerReachability> outcome, Instant now) {
         Map<ClusterName, Instant> probeDue = new HashMap<>(state.probeDue());
         probeDue.put(peer, now.plus(timing.probeInterval()));
         Set<ClusterName> probesInFlight = new HashSet<>(state.probesInFlight());
@@ -259,16 +210,11 @@ final class AgentStateMachine {
                     peer, outcome.apply(reachability.getOrDefault(peer, PeerReachability.UNKNOWN)));
         }
         State after =
-                new State(
-                        state.peers(),
-                        windows,
-                        probeDue,
-                        probesInFlight,
-                        state.heartbeatDue(),
-                        state.peersDue(),
-                        state.reportDue(),
-                        reachability,
-                        state.lastReport());
+                state.with()
+                        .probeDue(probeDue)
+                        .probesInFlight(probesInFlight)
+                        .reachability(reachability)
+                        .build();
         return needsImmediateReport(after, now) ? after.withReportDue(now) : after;
     }
 
@@ -309,13 +255,5 @@ final class AgentStateMachine {
         return timing.probeInterval()
                 .plus(timing.requestTimeout())
                 .multipliedBy(MAX_SAMPLE_AGE_PROBES);
-    }
-
-    /**
-     * Returns true for any difference, even jitter. The report is stored only in the member, and
-     * its timestamps show that probing continues.
-     */
-    private static boolean hasChanged(AgentReport before, AgentReport current) {
-        return !before.equals(current);
     }
 }

@@ -27,14 +27,14 @@ public final class KubernetesAgentApi implements MemberAgentApi {
     private static final int LEASE_SECONDS = 30;
 
     private final ClusterName self;
-    private final MemberConnection connection;
+    private final MemberApi api;
 
     /**
      * @param connection the connection to the agent's own cluster; the caller closes it
      */
     public KubernetesAgentApi(MemberConnection connection) {
         this.self = connection.member();
-        this.connection = connection;
+        this.api = connection.api();
     }
 
     @Override
@@ -49,17 +49,11 @@ public final class KubernetesAgentApi implements MemberAgentApi {
 
     @Override
     public List<LatencyPeer> readPeers() {
-        MemberApi.Response response =
-                connection
-                        .api()
-                        .get(
-                                collectionPath("api/v1", AgentObjects.PEERS)
-                                        + "/"
-                                        + AgentObjects.PEERS.name());
+        MemberApi.Response response = api.get(path("api/v1", AgentObjects.PEERS));
         if (response.code() == 404) {
             return List.of();
         }
-        connection.api().requireSuccess("read " + AgentObjects.PEERS, response);
+        api.requireSuccess("read " + AgentObjects.PEERS, response);
         return parsePeers(response.body().text("data", AgentObjects.PEERS_KEY), self);
     }
 
@@ -102,39 +96,26 @@ public final class KubernetesAgentApi implements MemberAgentApi {
 
     /** Reads the node port of the agent's Service; 0 if it has none. */
     int readNodePort() {
-        MemberApi.Response response =
-                connection
-                        .api()
-                        .get(
-                                collectionPath("api/v1", AgentObjects.SERVICE)
-                                        + "/"
-                                        + AgentObjects.SERVICE.name());
-        connection.api().requireSuccess("read " + AgentObjects.SERVICE, response);
+        MemberApi.Response response = api.get(path("api/v1", AgentObjects.SERVICE));
+        api.requireSuccess("read " + AgentObjects.SERVICE, response);
         return response.body().at("spec", "ports").path(0).path("nodePort").asInt();
     }
 
     private void apply(String prefix, ResourceKey key, ObjectNode object, String fieldManager) {
-        String path =
-                collectionPath(prefix, key)
-                        + "/"
-                        + key.name()
-                        + "?force=true&fieldManager="
-                        + fieldManager;
-        connection
-                .api()
-                .requireSuccess(
-                        "write " + key,
-                        connection
-                                .api()
-                                .send(
-                                        "PATCH",
-                                        path,
-                                        "application/apply-patch+yaml",
-                                        Document.wrap(object)));
+        String path = path(prefix, key) + "?force=true&fieldManager=" + fieldManager;
+        api.requireSuccess(
+                "write " + key,
+                api.send("PATCH", path, "application/apply-patch+yaml", Document.wrap(object)));
     }
 
-    private static String collectionPath(String prefix, ResourceKey key) {
-        return prefix + "/namespaces/" + key.namespace() + "/" + key.type().plural();
+    private static String path(String prefix, ResourceKey key) {
+        return prefix
+                + "/namespaces/"
+                + key.namespace()
+                + "/"
+                + key.type().plural()
+                + "/"
+                + key.name();
     }
 
     private static ObjectNode newObject(String apiVersion, String kind, ResourceKey key) {

@@ -2,6 +2,7 @@ package dev.portolan.members.agent;
 
 import dev.portolan.model.cluster.AgentStatus;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.Gateway;
 import dev.portolan.model.cluster.MemberCluster;
 
 import java.util.Optional;
@@ -30,19 +31,15 @@ public record LatencyPeer(ClusterName name, String address, int port, boolean ag
      * returned, because failed probes would be mistaken for a network fault.
      */
     public static Optional<LatencyPeer> of(MemberCluster member) {
-        return member.spec()
-                .gateway()
-                .map(gateway -> new LatencyPeer(member.name(), gateway.address(), gateway.port()))
-                .or(() ->
-                        member.status()
-                                .agent()
-                                .filter(_ -> member.isAgentReady() || !member.isReady())
-                                .map(AgentStatus::probe)
-                                .map(probe ->
-                                        new LatencyPeer(
-                                                member.name(),
-                                                probe.address(),
-                                                probe.port(),
-                                                true)));
+        ClusterName name = member.name();
+        Gateway gateway = member.spec().gateway().orElse(null);
+        if (gateway != null) {
+            return Optional.of(new LatencyPeer(name, gateway.address(), gateway.port()));
+        }
+        return member.status()
+                .agent()
+                .filter(_ -> member.isAgentReady() || !member.isReady())
+                .map(AgentStatus::probe)
+                .map(probe -> new LatencyPeer(name, probe.address(), probe.port(), true));
     }
 }

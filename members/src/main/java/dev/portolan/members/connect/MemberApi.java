@@ -2,6 +2,7 @@ package dev.portolan.members.connect;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Throwables;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
@@ -79,7 +80,7 @@ public final class MemberApi {
      * @throws MemberException UNREACHABLE if no response arrives in time
      */
     Response get(String path, String accept) {
-        return exchange("GET", path, accept, null, null);
+        return exchange(path, buildRequest("GET", path, accept, null, null));
     }
 
     /**
@@ -89,7 +90,7 @@ public final class MemberApi {
      */
     public Response send(
             String method, String path, @Nullable String contentType, @Nullable Document body) {
-        return exchange(method, path, "application/json", contentType, body);
+        return exchange(path, buildRequest(method, path, "application/json", contentType, body));
     }
 
     /**
@@ -105,13 +106,7 @@ public final class MemberApi {
         return response.body();
     }
 
-    private Response exchange(
-            String method,
-            String path,
-            String accept,
-            @Nullable String contentType,
-            @Nullable Document body) {
-        HttpRequest request = buildRequest(method, path, accept, contentType, body);
+    private Response exchange(String path, HttpRequest request) {
         CompletableFuture<HttpResponse<byte[]>> pending;
         try {
             pending = client.getHttpClient().sendAsync(request, byte[].class);
@@ -125,9 +120,9 @@ public final class MemberApi {
             throw unreachable(describe(e), e);
         } catch (TimeoutException e) {
             pending.cancel(true);
+            String action = request.method() + " " + path;
             throw unreachable(
-                    "no answer to " + method + " " + path + " within " + timeout.toMillis() + " ms",
-                    e);
+                    "no answer to " + action + " within " + timeout.toMillis() + " ms", e);
         } catch (InterruptedException e) {
             pending.cancel(true);
             Thread.currentThread().interrupt();
@@ -145,17 +140,12 @@ public final class MemberApi {
         String continueToken = "";
         long bytes = 0;
         do {
-            Response page =
-                    get(
-                            path
-                                    + "?limit=500"
-                                    + query
-                                    + (continueToken.isEmpty()
-                                            ? ""
-                                            : "&continue="
-                                                    + URLEncoder.encode(
-                                                            continueToken,
-                                                            StandardCharsets.UTF_8)));
+            String next =
+                    continueToken.isEmpty()
+                            ? ""
+                            : "&continue="
+                                    + URLEncoder.encode(continueToken, StandardCharsets.UTF_8);
+            Response page = get(path + "?limit=500" + query + next);
             if (!page.isSuccess()) {
                 throw refused("list " + resource.type(), page);
             }
@@ -227,10 +217,7 @@ public final class MemberApi {
     }
 
     private String describe(Throwable failure) {
-        Throwable cause = failure;
-        while (cause.getCause() != null) {
-            cause = cause.getCause();
-        }
+        Throwable cause = Throwables.getRootCause(failure);
         String message =
                 cause instanceof NotSslRecordException
                         ? "the endpoint does not speak TLS"

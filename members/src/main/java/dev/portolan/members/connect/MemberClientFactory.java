@@ -1,7 +1,5 @@
 package dev.portolan.members.connect;
 
-import dev.portolan.model.net.TlsIdentity;
-
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -97,9 +95,7 @@ public final class MemberClientFactory implements AutoCloseable {
         var settings = new KubernetesClientSettings(config);
         credentials
                 .clientCertificate()
-                .map(client ->
-                        TlsIdentity.parse(
-                                "the client certificate", client.certificate(), client.key()))
+                .map(MemberCredentials.ClientCertificate::identity)
                 .ifPresent(settings::present);
         credentials.serverName().ifPresent(settings::expectServerName);
         return open(settings);

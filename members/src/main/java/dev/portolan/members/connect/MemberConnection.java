@@ -92,9 +92,13 @@ public final class MemberConnection implements AutoCloseable {
     }
 
     private ApiCatalog.Resource resource(Document object) {
-        return catalog.find(object.apiVersion(), object.kind())
-                .or(() -> discover().find(object.apiVersion(), object.kind()))
+        return findResource(object.apiVersion(), object.kind())
                 .orElseThrow(() -> notServed(object.apiVersion() + " " + object.kind()));
+    }
+
+    /** Looks up a kind, and repeats the discovery if the catalog lacks it. */
+    public Optional<ApiCatalog.Resource> findResource(String apiVersion, String kind) {
+        return catalog.find(apiVersion, kind).or(() -> discover().find(apiVersion, kind));
     }
 
     public Optional<Document> get(ResourceKey key) {
@@ -240,18 +244,7 @@ public final class MemberConnection implements AutoCloseable {
      * @see dev.portolan.model.cluster.MemberPort#delete
      */
     public void delete(ResourceKey key, Term term, WriteGuard guard) {
-        var _ =
-                change(
-                        key,
-                        "delete",
-                        term,
-                        guard,
-                        (path, existing) ->
-                                api.send(
-                                        "DELETE",
-                                        path,
-                                        "application/json",
-                                        deleteOptions(existing)));
+        var _ = change(key, "delete", term, guard, this::sendDelete);
     }
 
     /**
@@ -259,22 +252,16 @@ public final class MemberConnection implements AutoCloseable {
      * gone or terminating.
      */
     public Optional<Document> patch(ResourceKey key, Document patch, Term term, WriteGuard guard) {
-        return change(
-                key,
-                "patch",
-                term,
-                guard,
-                (path, existing) ->
-                        api.send(
-                                "PATCH",
-                                path + "?fieldManager=" + ManagedMetadata.FIELD_MANAGER,
-                                "application/merge-patch+json",
-                                patch.edit(root ->
-                                        root.withObject("/metadata")
-                                                .put(
-                                                        "resourceVersion",
-                                                        existing.text(
-                                                                "metadata", "resourceVersion")))));
+        return change(key, "patch", term, guard, (path, live) -> sendPatch(path, patch, live));
+    }
+
+    private MemberApi.Response sendPatch(String path, Document patch, Document existing) {
+        String version = existing.text("metadata", "resourceVersion");
+        return api.send(
+                "PATCH",
+                path + "?fieldManager=" + ManagedMetadata.FIELD_MANAGER,
+                "application/merge-patch+json",
+                patch.edit(root -> root.withObject("/metadata").put("resourceVersion", version)));
     }
 
     /**
@@ -366,12 +353,12 @@ public final class MemberConnection implements AutoCloseable {
         });
     }
 
-    private static Document deleteOptions(Document existing) {
+    private MemberApi.Response sendDelete(String path, Document existing) {
         var options = Json.object("v1", "DeleteOptions").put("propagationPolicy", "Background");
         options.withObject("/preconditions")
                 .put("uid", existing.uid())
                 .put("resourceVersion", existing.text("metadata", "resourceVersion"));
-        return Document.wrap(options);
+        return api.send("DELETE", path, "application/json", Document.wrap(options));
     }
 
     private MemberException notServed(String action) {

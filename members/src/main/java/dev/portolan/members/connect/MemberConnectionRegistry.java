@@ -132,11 +132,8 @@ public final class MemberConnectionRegistry implements AutoCloseable {
             if (secret.isEmpty()) {
                 var reference = spec.credentialsRef().get();
                 return unusable(
-                        "Secret "
-                                + reference.namespace()
-                                + "/"
-                                + reference.name()
-                                + " does not exist",
+                        "Secret %s/%s does not exist"
+                                .formatted(reference.namespace(), reference.name()),
                         fingerprint);
             }
             boolean pull = spec.mode() == ConnectionMode.Pull;
@@ -151,12 +148,7 @@ public final class MemberConnectionRegistry implements AutoCloseable {
                 case MemberAccess.Unusable(Reason reason, String message) ->
                         new Unusable(reason, message, fingerprint);
                 case MemberAccess.Usable(MemberAccess access) ->
-                        new Open(
-                                connect(
-                                        name,
-                                        access,
-                                        pull ? Optional.of(tunnels.apply(name)) : Optional.empty()),
-                                fingerprint);
+                        new Open(connect(name, access, pull), fingerprint);
             };
         } catch (DocumentException e) {
             return unusable(String.valueOf(e.getMessage()), fingerprint);
@@ -166,17 +158,12 @@ public final class MemberConnectionRegistry implements AutoCloseable {
         }
     }
 
-    private MemberConnection connect(
-            ClusterName name, MemberAccess access, Optional<TunnelProxy> tunnel) {
-        var connection =
-                new MemberConnection(
-                        name,
-                        tunnel.map(proxy ->
-                                        clients.open(
-                                                access.endpoint(), access.credentials(), proxy))
-                                .orElseGet(() ->
-                                        clients.open(access.endpoint(), access.credentials())),
-                        options.requestTimeout());
+    private MemberConnection connect(ClusterName name, MemberAccess access, boolean pull) {
+        Optional<TunnelProxy> tunnel = pull ? Optional.of(tunnels.apply(name)) : Optional.empty();
+        var client =
+                tunnel.map(proxy -> clients.open(access.endpoint(), access.credentials(), proxy))
+                        .orElseGet(() -> clients.open(access.endpoint(), access.credentials()));
+        var connection = new MemberConnection(name, client, options.requestTimeout());
         streamingClients.put(name, new StreamingClient(clients.vertx(), name, access, tunnel));
         return connection;
     }

@@ -1,5 +1,7 @@
 package dev.portolan.members.connect;
 
+import dev.portolan.model.net.TlsIdentity;
+
 import java.util.Optional;
 
 /**
@@ -26,6 +28,10 @@ public record MemberCredentials(
 
     /** A client certificate and its private key, both in PEM format. */
     public record ClientCertificate(String certificate, String key) {
+        TlsIdentity identity() {
+            return TlsIdentity.parse("the client certificate", certificate, key);
+        }
+
         @Override
         public String toString() {
             return "ClientCertificate[key not shown]";
@@ -34,6 +40,10 @@ public record MemberCredentials(
 
     /** The credentials for HTTP basic authentication (RFC 7617). */
     public record BasicAuth(String user, String password) {
+        String header() {
+            return "Basic " + Base64Text.encode(user + ":" + password);
+        }
+
         @Override
         public String toString() {
             return "BasicAuth[user=" + user + ", password not shown]";

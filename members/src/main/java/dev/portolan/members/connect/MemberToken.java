@@ -1,7 +1,10 @@
 package dev.portolan.members.connect;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -33,15 +36,10 @@ public record MemberToken(String value, Instant renewAfter) {
      * @throws MemberException if the member refuses or does not answer
      */
     public static MemberToken request(MemberConnection connection, Duration lifetime, Instant now) {
-        Document request =
-                Document.empty()
-                        .edit(root ->
-                                root.put("apiVersion", "authentication.k8s.io/v1")
-                                        .put("kind", "TokenRequest")
-                                        .withObject("/spec")
-                                        .put("expirationSeconds", lifetime.toSeconds()));
+        ObjectNode request = Json.object("authentication.k8s.io/v1", "TokenRequest");
+        request.putObject("spec").put("expirationSeconds", lifetime.toSeconds());
         MemberApi.Response response =
-                connection.api().send("POST", PATH, "application/json", request);
+                connection.api().send("POST", PATH, "application/json", Document.wrap(request));
         String token = response.body().text("status", "token");
         if (!response.isSuccess() || token.isEmpty()) {
             throw MemberException.refused(

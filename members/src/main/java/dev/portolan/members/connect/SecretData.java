@@ -3,6 +3,7 @@ package dev.portolan.members.connect;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
 
 import java.util.List;
@@ -14,15 +15,11 @@ import java.util.stream.Stream;
 public record SecretData(Document secret) {
     /** Returns a new Secret with these values. */
     public static Document create(ResourceKey key, Map<String, String> values) {
-        Document empty =
-                Document.empty()
-                        .edit(root ->
-                                root.put("apiVersion", "v1")
-                                        .put("kind", "Secret")
-                                        .withObject("/metadata")
-                                        .put("name", key.name())
-                                        .put("namespace", key.namespace().name()));
-        return new SecretData(empty).with(values);
+        ObjectNode empty = Json.object("v1", "Secret");
+        empty.putObject("metadata")
+                .put("name", key.name())
+                .put("namespace", key.namespace().name());
+        return new SecretData(Document.wrap(empty)).with(values);
     }
 
     /** Returns {@code Secret NAMESPACE/NAME}, for error messages. */

@@ -2,7 +2,6 @@ package dev.portolan.members.connect;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
-import dev.portolan.model.net.TlsIdentity;
 import dev.portolan.model.resource.Document;
 
 import io.vertx.core.Future;
@@ -124,13 +123,7 @@ public final class StreamingClient implements AutoCloseable {
         credentials
                 .token()
                 .map(token -> "Bearer " + token)
-                .or(() ->
-                        credentials
-                                .basicAuth()
-                                .map(login ->
-                                        "Basic "
-                                                + Base64Text.encode(
-                                                        login.user() + ":" + login.password())))
+                .or(() -> credentials.basicAuth().map(MemberCredentials.BasicAuth::header))
                 .ifPresent(value -> options.putHeader("Authorization", value));
         return options;
     }
@@ -172,9 +165,7 @@ public final class StreamingClient implements AutoCloseable {
                                 new PemTrustOptions().addCertValue(Buffer.buffer(pem))));
         credentials
                 .clientCertificate()
-                .map(client ->
-                        TlsIdentity.parse(
-                                "the client certificate", client.certificate(), client.key()))
+                .map(MemberCredentials.ClientCertificate::identity)
                 .ifPresent(identity ->
                         options.setKeyCertOptions(KeyCertOptions.wrap(identity.keyManagers())));
         credentials

@@ -45,11 +45,9 @@ public final class HealthEvents {
         ready =
                 stored.flatMap(cluster -> cluster.condition(MemberCluster.READY))
                         .map(Condition::isTrue);
-        stored.ifPresent(cluster ->
-                cluster.status()
-                        .conditions()
-                        .forEach(condition ->
-                                lastReasons.put(condition.type(), condition.reason())));
+        stored.stream()
+                .flatMap(cluster -> cluster.status().conditions().stream())
+                .forEach(condition -> lastReasons.put(condition.type(), condition.reason()));
     }
 
     synchronized void onProbe(MemberHealth health) {

@@ -2,6 +2,8 @@ package dev.portolan.members.health;
 
 import dev.portolan.members.connect.ProbeLiveness;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.Optional;
 
 /**
@@ -10,13 +12,15 @@ import java.util.Optional;
  * @param ready empty until this leader has decided; the stored condition holds until then
  * @param justRecovered true for a moment after the member has become Ready again
  */
+@RecordBuilder
 public record MemberHealth(
         Optional<Boolean> ready,
         String reason,
         String message,
         ProbeLiveness liveness,
         boolean justRecovered,
-        AgentHealth agent) {
+        AgentHealth agent)
+        implements MemberHealthBuilder.With {
     public static final MemberHealth UNKNOWN =
             new MemberHealth(
                     Optional.empty(),
@@ -38,9 +42,5 @@ public record MemberHealth(
      */
     public boolean acceptsWrites() {
         return ready.orElse(false) && !justRecovered;
-    }
-
-    public MemberHealth withAgent(AgentHealth newAgent) {
-        return new MemberHealth(ready, reason, message, liveness, justRecovered, newAgent);
     }
 }

@@ -88,14 +88,7 @@ final class MemberReadinessTracker {
     MemberHealth recordFailure(ProbeFailure failure, Instant now) {
         ProbeLiveness liveness = failure.reason().liveness;
         if (ready && !failure.isAccessFailure() && !hasTimedOut(now)) {
-            health =
-                    new MemberHealth(
-                            health.ready(),
-                            health.reason(),
-                            health.message(),
-                            liveness,
-                            false,
-                            AgentHealth.UNKNOWN);
+            health = health.with().liveness(liveness).justRecovered(false).build();
             return health;
         }
         if (ready) {
@@ -133,14 +126,7 @@ final class MemberReadinessTracker {
 
     private MemberHealth updateHealth(
             String reason, String message, ProbeLiveness liveness, boolean justRecovered) {
-        health =
-                new MemberHealth(
-                        Optional.of(ready),
-                        reason,
-                        message,
-                        liveness,
-                        justRecovered,
-                        AgentHealth.UNKNOWN);
+        health = MemberHealth.of(ready, reason, message, liveness).withJustRecovered(justRecovered);
         return health;
     }
 }

@@ -2,13 +2,10 @@ package dev.portolan.members.informer;
 
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
-import io.fabric8.kubernetes.api.model.GenericKubernetesResourceBuilder;
-import io.fabric8.kubernetes.client.informers.cache.ItemStore;
 
 import org.jspecify.annotations.Nullable;
 
@@ -27,10 +24,9 @@ import java.util.stream.Stream;
  * handlers has no bound. The client reads the next event only after the store returns, which
  * applies backpressure to a fast member.
  */
-final class InformerStore implements ItemStore<GenericKubernetesResource> {
+final class InformerStore extends NameOnlyItemStore {
     private static final int BYTES_PER_LISTED_KEY = 96;
 
-    private final ResourceType type;
     private final InformerCacheBudget budget;
     private final Function<GenericKubernetesResource, Optional<Document>> reducer;
     private final BooleanSupplier isListing;
@@ -48,8 +44,8 @@ final class InformerStore implements ItemStore<GenericKubernetesResource> {
             Function<GenericKubernetesResource, Optional<Document>> reducer,
             BooleanSupplier isListing,
             Runnable onChange) {
+        super(type);
         this.onChange = onChange;
-        this.type = type;
         this.budget = budget;
         this.reducer = reducer;
         this.isListing = isListing;
@@ -71,12 +67,6 @@ final class InformerStore implements ItemStore<GenericKubernetesResource> {
             closed = true;
             objects.forEach((key, object) -> budget.tryReplace(key, object, null));
         }
-    }
-
-    @Override
-    public String getKey(GenericKubernetesResource object) {
-        String namespace = object.getMetadata().getNamespace();
-        return (namespace == null ? "" : namespace) + "/" + object.getMetadata().getName();
     }
 
     /** Returns the object as its own predecessor, so that the informer queues no event. */
@@ -129,11 +119,6 @@ final class InformerStore implements ItemStore<GenericKubernetesResource> {
         return objects.size();
     }
 
-    @Override
-    public boolean isFullState() {
-        return false;
-    }
-
     /**
      * Stores an object, or removes it if it is null. If only its namespace is over budget, the
      * change is dropped and the store stays usable.
@@ -147,20 +132,5 @@ final class InformerStore implements ItemStore<GenericKubernetesResource> {
             case NAMESPACE_FULL -> {}
             case MEMBER_FULL -> overflowed = true;
         }
-    }
-
-    private ResourceKey parseKey(String key) {
-        int slash = key.indexOf('/');
-        return new ResourceKey(
-                type, Namespace.of(key.substring(0, slash)), key.substring(slash + 1));
-    }
-
-    private static GenericKubernetesResource nameOnlyObject(ResourceKey key) {
-        return new GenericKubernetesResourceBuilder()
-                .withNewMetadata()
-                .withNamespace(key.namespace().name())
-                .withName(key.name())
-                .endMetadata()
-                .build();
     }
 }

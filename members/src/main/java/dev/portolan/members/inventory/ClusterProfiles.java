@@ -102,23 +102,17 @@ public final class ClusterProfiles {
     /** The message of Ready is left out: it quotes the member, and profiles have more readers. */
     private static Condition healthy(MemberCluster member, Instant joinedAt) {
         String type = "ControlPlaneHealthy";
-        return member.condition(MemberCluster.READY)
-                .map(ready ->
-                        new Condition(
-                                type,
-                                ready.status(),
-                                ready.reason(),
-                                ready.isTrue()
-                                        ? "the member is Ready"
-                                        : "the member is not Ready; see its MemberCluster",
-                                ready.lastTransitionTime()))
-                .orElseGet(() ->
-                        new Condition(
-                                type,
-                                "Unknown",
-                                "NotProbed",
-                                "the member has not been probed yet",
-                                joinedAt));
+        Condition ready = member.condition(MemberCluster.READY).orElse(null);
+        if (ready == null) {
+            return new Condition(
+                    type, "Unknown", "NotProbed", "the member has not been probed yet", joinedAt);
+        }
+        String message =
+                ready.isTrue()
+                        ? "the member is Ready"
+                        : "the member is not Ready; see its MemberCluster";
+        return new Condition(
+                type, ready.status(), ready.reason(), message, ready.lastTransitionTime());
     }
 
     private static Condition joined(MemberCluster member, Instant joinedAt) {

@@ -27,14 +27,12 @@ import java.util.regex.Pattern;
 public final class AgentEndpoint {
     private static final Pattern PATH =
             Pattern.compile(
-                    PullProtocol.PREFIX
-                            + "([a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?)/("
-                            + PullProtocol.REGISTRATION
-                            + "|"
-                            + PullProtocol.TUNNEL
-                            + "|"
-                            + PullProtocol.RELAY
-                            + ")");
+                    "%s([a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?)/(%s|%s|%s)"
+                            .formatted(
+                                    PullProtocol.PREFIX,
+                                    PullProtocol.REGISTRATION,
+                                    PullProtocol.TUNNEL,
+                                    PullProtocol.RELAY));
     private static final int MAX_BODY_BYTES = 64 * 1024;
     private static final int MAX_CONCURRENT_REGISTRATIONS = 256;
     private static final Duration BODY_TIMEOUT = Duration.ofSeconds(5);
@@ -86,8 +84,8 @@ public final class AgentEndpoint {
 
     private void acceptTunnel(
             HttpServerRequest request, ClusterName member, Optional<String> clientKey) {
-        Optional<AgentTunnels> leaderTunnels = tunnels.get();
-        if (leaderTunnels.isEmpty()) {
+        AgentTunnels leader = tunnels.get().orElse(null);
+        if (leader == null) {
             reply(request, 503, "this control node is not the leader");
         } else if (!registry.isRegisteredAgent(member, clientKey)) {
             reply(request, 403, RegistrationRule.INVALID_CREDENTIALS);
@@ -98,34 +96,25 @@ public final class AgentEndpoint {
                     () ->
                             tunnels.get().isPresent()
                                     && registry.isRegisteredAgent(member, clientKey);
-            leaderTunnels
-                    .get()
-                    .relay()
+            var local = request.localAddress();
+            leader.relay()
                     .ifPresent(relay ->
-                            relay.publish(
-                                    new HostPort(
-                                            request.localAddress().hostAddress(),
-                                            request.localAddress().port())));
-            request.toWebSocket()
-                    .onSuccess(socket -> leaderTunnels.get().addIdleTunnel(member, socket, valid));
+                            relay.publish(new HostPort(local.hostAddress(), local.port())));
+            request.toWebSocket().onSuccess(socket -> leader.addIdleTunnel(member, socket, valid));
         }
     }
 
     private void acceptRelay(
             HttpServerRequest request, ClusterName member, List<X509Certificate> clientChain) {
-        Optional<AgentTunnels> leaderTunnels = tunnels.get();
-        if (leaderTunnels.isEmpty()) {
+        AgentTunnels leader = tunnels.get().orElse(null);
+        if (leader == null) {
             reply(request, 503, "this control node is not the leader");
-        } else if (leaderTunnels
-                .get()
-                .relay()
-                .filter(relay -> relay.isControlNode(clientChain))
-                .isEmpty()) {
+        } else if (leader.relay().filter(relay -> relay.isControlNode(clientChain)).isEmpty()) {
             reply(request, 403, "only a control node may use a member's tunnel");
         } else if (!request.canUpgradeToWebSocket()) {
             reply(request, 400, "a relay request must be a WebSocket upgrade");
         } else {
-            leaderTunnels.get().joinFollower(request, member);
+            leader.joinFollower(request, member);
         }
     }
 
@@ -149,11 +138,8 @@ public final class AgentEndpoint {
                     .name("agent-registration")
                     .start(() -> {
                         try {
-                            var outcome =
-                                    registry.register(
-                                            member,
-                                            VertxFutures.await(body, BODY_TIMEOUT).getBytes(),
-                                            clientKey);
+                            byte[] bytes = VertxFutures.await(body, BODY_TIMEOUT).getBytes();
+                            var outcome = registry.register(member, bytes, clientKey);
                             reply(request, outcome.status(), outcome.text());
                         } catch (IOException | InterruptedException e) {
                             reply(request, 408, "the body did not arrive: " + e.getMessage());

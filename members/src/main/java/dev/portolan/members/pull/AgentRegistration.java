@@ -12,6 +12,7 @@ import dev.portolan.model.resource.ResourceKey;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.ClientSSLOptions;
@@ -55,24 +56,17 @@ final class AgentRegistration {
     Registered register(URI node, Instant now) throws IOException, InterruptedException {
         Optional<AgentIdentity> saved =
                 readSecret(AgentIdentity.SECRET).flatMap(AgentIdentity::read);
+        String usedDigest = saved.map(AgentIdentity::usedTokenDigest).orElse("");
         Optional<JoinToken> unusedToken =
                 readSecret(JoinToken.SECRET)
                         .flatMap(secret -> secret.value(JoinToken.VALUE_KEY))
                         .map(JoinToken::new)
-                        .filter(token ->
-                                !token.digest()
-                                        .equals(
-                                                saved.map(AgentIdentity::usedTokenDigest)
-                                                        .orElse("")));
-        AgentIdentity identity =
-                unusedToken
-                        .map(this::identityFor)
-                        .or(() -> saved)
-                        .orElseThrow(() ->
-                                new IOException(
-                                        JoinToken.SECRET
-                                                + " is missing; create it with `portolan"
-                                                + " join-token`"));
+                        .filter(token -> !token.digest().equals(usedDigest));
+        if (unusedToken.isEmpty() && saved.isEmpty()) {
+            throw new IOException(
+                    JoinToken.SECRET + " is missing; create it with `portolan join-token`");
+        }
+        AgentIdentity identity = unusedToken.map(this::identityFor).orElseGet(saved::orElseThrow);
         MemberToken token = MemberToken.request(connection, TOKEN_LIFETIME, now);
         AgentRegistry.Reply reply = post(node, identity, unusedToken, token);
         if (reply.status() == 403 && unusedToken.isPresent() && saved.isPresent()) {
@@ -122,20 +116,18 @@ final class AgentRegistration {
                     http.request(target)
                             .compose(request -> {
                                 Future<AgentRegistry.Reply> reply =
-                                        request.response()
-                                                .compose(response ->
-                                                        response.body()
-                                                                .map(text ->
-                                                                        new AgentRegistry.Reply(
-                                                                                response
-                                                                                        .statusCode(),
-                                                                                text.toString())));
+                                        request.response().compose(AgentRegistration::readReply);
                                 return request.end(Json.tree(body).toString()).compose(_ -> reply);
                             }),
                     TIMEOUT);
         } finally {
             http.close();
         }
+    }
+
+    private static Future<AgentRegistry.Reply> readReply(HttpClientResponse response) {
+        return response.body()
+                .map(text -> new AgentRegistry.Reply(response.statusCode(), text.toString()));
     }
 
     private Optional<SecretData> readSecret(ResourceKey key) {
@@ -148,17 +140,14 @@ final class AgentRegistration {
 
     private AgentIdentity save(AgentIdentity identity) {
         Document secret = SecretData.create(AgentIdentity.SECRET, identity.secretValues());
-        connection
-                .api()
-                .requireSuccess(
-                        "write " + AgentIdentity.SECRET,
-                        connection
-                                .api()
-                                .send(
-                                        "PATCH",
-                                        path(AgentIdentity.SECRET),
-                                        "application/merge-patch+json",
-                                        secret));
+        MemberApi api = connection.api();
+        api.requireSuccess(
+                "write " + AgentIdentity.SECRET,
+                api.send(
+                        "PATCH",
+                        path(AgentIdentity.SECRET),
+                        "application/merge-patch+json",
+                        secret));
         return identity;
     }
 

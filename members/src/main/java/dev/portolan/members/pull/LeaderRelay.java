@@ -138,14 +138,12 @@ public final class LeaderRelay {
     Future<WebSocket> connect(ClusterName member) {
         return Future.succeededFuture()
                 .compose(_ -> {
-                    HostPort leader =
-                            store.get(LEASE, ReadConsistency.LOCAL)
-                                    .map(lease ->
-                                            HostPort.parse(
-                                                    lease.content().text("spec", "holderIdentity")))
-                                    .orElseThrow(() ->
-                                            new IllegalStateException(
-                                                    "no agent has connected to the leader"));
+                    Optional<StoredObject> lease = store.get(LEASE, ReadConsistency.LOCAL);
+                    if (lease.isEmpty()) {
+                        throw new IllegalStateException("no agent has connected to the leader");
+                    }
+                    Document content = lease.get().content();
+                    HostPort leader = HostPort.parse(content.text("spec", "holderIdentity"));
                     return client.connect(
                             new WebSocketConnectOptions()
                                     .setHost(leader.host())

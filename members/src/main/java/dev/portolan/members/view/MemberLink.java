@@ -58,17 +58,16 @@ public record MemberLink(
     /** Sends a request with a body, whose response the caller closes. */
     public JsonResponse send(String method, String path, String contentType, Document body)
             throws InterruptedException {
-        return new JsonResponse(
-                member(),
-                client.send(
-                        method,
-                        path,
-                        Map.of(
-                                "Accept",
-                                List.of("application/json"),
-                                "Content-Type",
-                                List.of(contentType)),
-                        Optional.of(body)));
+        var headers =
+                Map.of("Accept", List.of("application/json"), "Content-Type", List.of(contentType));
+        return new JsonResponse(member(), client.send(method, path, headers, Optional.of(body)));
+    }
+
+    /** Throws the member's refusal unless the response is a success. */
+    void requireSuccess(JsonResponse response) throws InterruptedException {
+        if (!response.isSuccess()) {
+            throw refusal(response);
+        }
     }
 
     /** Returns the error for a response that is not a success. */

@@ -59,16 +59,10 @@ final class MemberObjectReader implements MemberObjectSource {
                 object -> listener.onObject(resolve(member, type, object, owners));
         String resourceVersion = list(link, path, objects);
         listener.onListed();
+        String query = "?watch=true&timeoutSeconds=" + WATCH_DURATION.toSeconds();
         try (JsonResponse watch =
-                link.get(
-                        path
-                                + "?watch=true&timeoutSeconds="
-                                + WATCH_DURATION.toSeconds()
-                                + "&resourceVersion="
-                                + encode(resourceVersion))) {
-            if (!watch.isSuccess()) {
-                throw link.refusal(watch);
-            }
+                link.get(path + query + "&resourceVersion=" + encode(resourceVersion))) {
+            link.requireSuccess(watch);
             watch.forEachEvent(
                     WATCH_DURATION.plusMinutes(1),
                     event -> {
@@ -95,17 +89,9 @@ final class MemberObjectReader implements MemberObjectSource {
         long deadlineNanos = System.nanoTime() + WATCH_DURATION.toNanos();
         String continueToken = "";
         while (System.nanoTime() - deadlineNanos < 0) {
-            try (JsonResponse page =
-                    link.get(
-                            path
-                                    + "?limit="
-                                    + PAGE_SIZE
-                                    + (continueToken.isEmpty()
-                                            ? ""
-                                            : "&continue=" + encode(continueToken)))) {
-                if (!page.isSuccess()) {
-                    throw link.refusal(page);
-                }
+            String next = continueToken.isEmpty() ? "" : "&continue=" + encode(continueToken);
+            try (JsonResponse page = link.get(path + "?limit=" + PAGE_SIZE + next)) {
+                link.requireSuccess(page);
                 Document list = page.forEachItem("items", Set.of("metadata"), objects);
                 continueToken = list.text("metadata", "continue");
                 if (continueToken.isEmpty()) {
@@ -126,15 +112,10 @@ final class MemberObjectReader implements MemberObjectSource {
             if (response.status() == 404) {
                 return Optional.empty();
             }
-            if (!response.isSuccess()) {
-                throw link.refusal(response);
-            }
+            link.requireSuccess(response);
+            var owners = new OwnerChains(link, Optional.empty());
             return Optional.of(
-                    resolve(
-                            member,
-                            key.type(),
-                            response.document().mutableCopy(),
-                            new OwnerChains(link, Optional.empty())));
+                    resolve(member, key.type(), response.document().mutableCopy(), owners));
         }
     }
 

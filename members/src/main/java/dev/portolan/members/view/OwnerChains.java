@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.connect.ApiCatalog;
-import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.workload.WorkloadRef;
@@ -97,14 +96,10 @@ final class OwnerChains {
         for (int depth = 0; depth < MAX_DEPTH && facts.isPresent(); depth++) {
             Facts child = facts.get();
             if (child.controller().isEmpty()) {
-                return child.isCopy()
-                        ? Optional.of(
-                                new WorkloadRef(
-                                        current.apiVersion(),
-                                        current.kind(),
-                                        namespace,
-                                        child.name()))
-                        : Optional.empty();
+                var root =
+                        new WorkloadRef(
+                                current.apiVersion(), current.kind(), namespace, child.name());
+                return child.isCopy() ? Optional.of(root) : Optional.empty();
             }
             boolean isPod = current.kind().equals("Pod");
             current = child.controller().get();
@@ -169,15 +164,10 @@ final class OwnerChains {
             throws InterruptedException {
         String kind = reference.apiVersion() + "/" + reference.kind();
         if (!resources.containsKey(kind)) {
-            MemberConnection connection = link.connection();
+
             Optional<ApiCatalog.Resource> resource =
-                    connection
-                            .catalog()
-                            .find(reference.apiVersion(), reference.kind())
-                            .or(() ->
-                                    connection
-                                            .discover()
-                                            .find(reference.apiVersion(), reference.kind()))
+                    link.connection()
+                            .findResource(reference.apiVersion(), reference.kind())
                             .filter(ApiCatalog.Resource::namespaced);
             resources.put(kind, resource);
             if (resource.isPresent() && listedNamespace.isPresent()) {
@@ -190,18 +180,14 @@ final class OwnerChains {
     private void preload(String path) throws InterruptedException {
         try (JsonResponse response = link.get(path + "?resourceVersion=0", METADATA_LIST)) {
             if (response.isSuccess()) {
-                response.forEachItem(
-                        "items",
-                        Set.of(),
-                        item -> {
-                            Document owner = Document.wrap(item);
-                            if (byUid.size() < MAX_CACHED_OWNERS / 2) {
-                                byUid.put(
-                                        cacheKey(owner.namespace(), owner.uid()),
-                                        Optional.of(factsOf(owner)));
-                            }
-                        });
+                response.forEachItem("items", Set.of(), item -> remember(Document.wrap(item)));
             }
+        }
+    }
+
+    private void remember(Document owner) {
+        if (byUid.size() < MAX_CACHED_OWNERS / 2) {
+            byUid.put(cacheKey(owner.namespace(), owner.uid()), Optional.of(factsOf(owner)));
         }
     }
 

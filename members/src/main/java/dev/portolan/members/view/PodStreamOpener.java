@@ -27,14 +27,8 @@ final class PodStreamOpener implements PodStreams {
                                         MemberObjectReader.encode(name)
                                                 + "="
                                                 + MemberObjectReader.encode(value))));
-        StreamedResponse response =
-                link.client()
-                        .openStream(
-                                MemberObjectReader.path(request.pod())
-                                        + "/"
-                                        + request.subresource()
-                                        + query,
-                                request.upgradeHeaders());
+        String path = MemberObjectReader.path(request.pod()) + "/" + request.subresource() + query;
+        StreamedResponse response = link.client().openStream(path, request.upgradeHeaders());
         // A connection that was not upgraded still speaks HTTP, so no client may write to it
         // (CVE-2018-1002105).
         if (response.status() == (request.upgradeHeaders().isEmpty() ? 200 : 101)) {

@@ -105,9 +105,7 @@ public final class ResourceMetricsReader implements ResourceMetricsSource {
                     item -> add(nodes, UsageParser.nodeMetrics(item), MAX_NODES));
         }
         try (JsonResponse response = link.get(METRICS_API + "pods")) {
-            if (!response.isSuccess()) {
-                throw link.refusal(response);
-            }
+            link.requireSuccess(response);
             response.forEachItem(
                     "items", Set.of(), item -> add(pods, UsageParser.podMetrics(item), MAX_PODS));
         }
@@ -117,9 +115,7 @@ public final class ResourceMetricsReader implements ResourceMetricsSource {
     private static MemberUsage fromKubelets(MemberLink link) throws InterruptedException {
         List<String> names = new ArrayList<>();
         try (JsonResponse response = link.get("api/v1/nodes?resourceVersion=0")) {
-            if (!response.isSuccess()) {
-                throw link.refusal(response);
-            }
+            link.requireSuccess(response);
             response.forEachItem(
                     "items",
                     Set.of(),
@@ -161,9 +157,7 @@ public final class ResourceMetricsReader implements ResourceMetricsSource {
         String path = MemberObjectReader.path(ResourceKey.of(ResourceType.NODES, node));
         try (JsonResponse response =
                 link.get(path + "/proxy/stats/summary?only_cpu_and_memory=true")) {
-            if (!response.isSuccess()) {
-                throw link.refusal(response);
-            }
+            link.requireSuccess(response);
             List<PodUsage> pods = new ArrayList<>();
             Document summary =
                     response.forEachItem(

@@ -32,11 +32,9 @@ final class UsageParser {
 
     static PodUsage podMetrics(JsonNode item) {
         Map<String, Usage> containers = new TreeMap<>();
-        item.path("containers")
-                .forEach(container ->
-                        containers.put(
-                                container.path("name").asText(),
-                                quantities(container.path("usage"))));
+        for (JsonNode container : item.path("containers")) {
+            containers.put(container.path("name").asText(), quantities(container.path("usage")));
+        }
         return new PodUsage(
                 Namespace.of(item.at("/metadata/namespace").asText()),
                 item.at("/metadata/name").asText(),
