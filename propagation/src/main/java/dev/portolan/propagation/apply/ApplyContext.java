@@ -7,6 +7,8 @@ import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.Map;
 import java.util.Optional;
 
@@ -20,6 +22,7 @@ import java.util.Optional;
  * @param adoption the objects that may be taken over
  * @param controls the controls under which {@link ControlledPlanner} revises the plan
  */
+@RecordBuilder
 public record ApplyContext(
         MemberCluster cluster,
         DesiredState desiredState,
@@ -28,7 +31,8 @@ public record ApplyContext(
         Map<ResourceKey, Map<ClusterName, MemberReplicaCounts>> replicaCounts,
         MemberFacts facts,
         AdoptionScope adoption,
-        PropagationControls controls) {
+        PropagationControls controls)
+        implements ApplyContextBuilder.With {
     public ApplyContext {
         derivedObjects = PersistentMap.copyOf(derivedObjects);
         liveObjects = PersistentMap.copyOf(liveObjects);
@@ -44,14 +48,6 @@ public record ApplyContext(
     }
 
     ApplyContext withLiveObject(ResourceKey key, Optional<Document> live) {
-        return new ApplyContext(
-                cluster,
-                desiredState,
-                derivedObjects,
-                PersistentMap.copyOf(liveObjects).updated(key, live),
-                replicaCounts,
-                facts,
-                adoption,
-                controls);
+        return withLiveObjects(PersistentMap.copyOf(liveObjects).updated(key, live));
     }
 }

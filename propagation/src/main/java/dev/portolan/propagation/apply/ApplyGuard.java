@@ -6,6 +6,7 @@ import dev.portolan.model.cluster.AdoptionScope;
 import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Revision;
 
 import java.util.Optional;
 import java.util.Set;
@@ -29,7 +30,8 @@ record ApplyGuard(CopyPlan.Apply apply, AdoptionScope adoption)
             return Optional.of("waits until an earlier Pod of the same name has terminated");
         }
         if (ManagedMetadata.haveSameFederation(existing, apply.body())) {
-            return checkRevision(existing, apply.body());
+            return ManagedMetadata.revision(apply.body())
+                    .flatMap(own -> checkRevision(existing, own));
         }
         String owner = existing.labels().get(ManagedMetadata.FEDERATION);
         if (WorkloadAdoption.isAllowedBy(existing)
@@ -68,16 +70,10 @@ record ApplyGuard(CopyPlan.Apply apply, AdoptionScope adoption)
                 || adoption.selects(existing);
     }
 
-    private static Optional<String> checkRevision(Document existing, Document body) {
-        return ManagedMetadata.revision(body)
-                .flatMap(desiredRevision ->
-                        ManagedMetadata.revision(existing)
-                                .filter(liveRevision -> liveRevision.isAfter(desiredRevision))
-                                .map(liveRevision ->
-                                        "the member has revision "
-                                                + liveRevision
-                                                + ", which is newer than "
-                                                + desiredRevision));
+    static Optional<String> checkRevision(Document existing, Revision own) {
+        return ManagedMetadata.revision(existing)
+                .filter(live -> live.isAfter(own))
+                .map(live -> "the member has revision " + live + ", which is newer than " + own);
     }
 
     /**

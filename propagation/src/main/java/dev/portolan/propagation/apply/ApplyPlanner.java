@@ -153,14 +153,7 @@ final class ApplyPlanner {
                         "waits until the copy in "
                                 + writer
                                 + " has stopped, since it writes to volumes")
-                .or(() ->
-                        live.flatMap(ManagedMetadata::revision)
-                                .filter(theirs -> theirs.isAfter(revision))
-                                .map(theirs ->
-                                        "the member has revision "
-                                                + theirs
-                                                + ", which is newer than "
-                                                + revision));
+                .or(() -> live.flatMap(copy -> ApplyGuard.checkRevision(copy, revision)));
     }
 
     /** A Namespace is written only if it has labels or annotations to add or remove. */
@@ -202,13 +195,11 @@ final class ApplyPlanner {
                 new ManifestCache(federation)
                         .renderAndMeasure(desired, context.cluster(), replicas);
         if (!budget.tryUse(key, rendered.growthBytes())) {
+            String rule =
+                    desired.overrides().variantFor(context.cluster()).rules().getLast().name();
             throw new OverrideFailure(
                     new OverrideResult.Failed(
-                            desired.overrides()
-                                    .variantFor(context.cluster())
-                                    .rules()
-                                    .getLast()
-                                    .name(),
+                            rule,
                             context.member(),
                             "overrides add too much to the objects of this namespace; move large"
                                     + " values into the templates"));
@@ -254,14 +245,10 @@ final class ApplyPlanner {
             // Kubernetes would delete the StatefulSet's claims with it, so only stop its pods.
             waitFor(ClaimRetention.REASON);
             if (!ClaimRetention.isStopped(copy)) {
+                Document body = ClaimRetention.stoppedManifest(copy, federation);
                 apply =
                         Optional.of(
-                                new CopyPlan.Apply(
-                                        key,
-                                        ClaimRetention.stoppedManifest(copy, federation),
-                                        ClaimRetention.REASON,
-                                        live,
-                                        false));
+                                new CopyPlan.Apply(key, body, ClaimRetention.REASON, live, false));
             }
         } else {
             waiting = reasonToKeepOrphan(copy);
@@ -278,8 +265,8 @@ final class ApplyPlanner {
             return Optional.of("is not deleted, because all objects of its kind would go with it");
         }
         if (ManagedMetadata.isImport(copy)) {
-            return Optional
-                    .empty(); // a stale EndpointSlice would send traffic to pods that are gone
+            // A stale EndpointSlice would send traffic to pods that are gone.
+            return Optional.empty();
         }
         if (JobRunOnceRule.isRetained(key, copy, context)) {
             return Optional.of("has finished and stays until the " + copy.kind() + " is deleted");

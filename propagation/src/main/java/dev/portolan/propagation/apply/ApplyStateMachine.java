@@ -179,15 +179,9 @@ public final class ApplyStateMachine {
                                         .map(Failure::attempts)
                                         .orElse(0)
                                 + 1;
-                yield state.afterWrite(
-                        Optional.of(
-                                new Failure(
-                                        attempts,
-                                        now.plus(backoff(attempts)),
-                                        contentDigest,
-                                        message)),
-                        state.driftBaseline(),
-                        state.recentWrite());
+                var failure =
+                        new Failure(attempts, now.plus(backoff(attempts)), contentDigest, message);
+                yield state.withFailure(Optional.of(failure));
             }
         };
     }
@@ -198,14 +192,14 @@ public final class ApplyStateMachine {
             Optional<Document> live,
             Optional<Document> replaced,
             Instant now) {
-        return state.afterWrite(
-                Optional.empty(),
-                baseline,
-                Optional.of(
-                        new RecentWrite(
-                                live.map(ApplyStateMachine::asCached),
-                                replaced,
-                                now.plus(MAX_WATCH_LAG))));
+        var write =
+                new RecentWrite(
+                        live.map(ApplyStateMachine::asCached), replaced, now.plus(MAX_WATCH_LAG));
+        return state.with()
+                .failure(Optional.empty())
+                .driftBaseline(baseline)
+                .recentWrite(Optional.of(write))
+                .build();
     }
 
     /** A backlog keeps thousands of responses, and a whole tree takes over ten times the memory. */

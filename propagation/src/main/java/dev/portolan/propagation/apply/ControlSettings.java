@@ -67,14 +67,7 @@ public record ControlSettings(
                     Optional.of(rule.onDelete()).filter(OnDelete.Keep::equals),
                     rule.drift(),
                     false,
-                    rule.suspend()
-                            ? List.of(
-                                    policy.content()
-                                            .read(
-                                                    ResourceSelector[].class,
-                                                    "spec",
-                                                    "resourceSelectors"))
-                            : List.of());
+                    rule.suspend() ? selectorsOf(policy.content()) : List.of());
         } catch (DocumentException e) {
             // The policy may ask for anything, so the choice that changes nothing applies.
             LOG.warn(
@@ -84,6 +77,15 @@ public record ControlSettings(
             return new ControlSettings(
                     true, Optional.of(OnDelete.Keep), DriftRule.CORRECT, false, List.of());
         }
+    }
+
+    private static List<ResourceSelector> selectorsOf(Document policy) {
+        return List.of(policy.read(ResourceSelector[].class, "spec", "resourceSelectors"));
+    }
+
+    /** Returns the settings that still apply after their object is deleted. */
+    ControlSettings afterDeletion() {
+        return new ControlSettings(false, onDelete, drift, false, List.of());
     }
 
     boolean keeps() {

@@ -79,15 +79,12 @@ final class ControlledPlanner {
                         && KeepMark.appliesTo(key)
                         && !context.desiredState().holds().unreadable().contains(key.namespace())
                         && KeepMark.shouldRelease(key, copy, context);
-        return releases
-                ? Optional.of(
-                        CopyPlan.Apply.patch(
-                                CopyPlan.Verb.RELEASE,
-                                key,
-                                RELEASE_PATCH,
-                                "its template or policy was deleted with onDelete: Keep",
-                                copy))
-                : Optional.empty();
+        if (!releases) {
+            return Optional.empty();
+        }
+        String reason = "its template or policy was deleted with onDelete: Keep";
+        return Optional.of(
+                CopyPlan.Apply.patch(CopyPlan.Verb.RELEASE, key, RELEASE_PATCH, reason, copy));
     }
 
     /**
@@ -98,15 +95,13 @@ final class ControlledPlanner {
         if (!context.isPlacedHere(key) || !KeepMark.appliesTo(key)) {
             return Optional.empty();
         }
-        return Optional.of(KeepMark.wanted(key, Optional.of(copy), context))
-                .filter(mark -> !mark.equals(KeepMark.of(copy)))
-                .map(mark ->
-                        CopyPlan.Apply.patch(
-                                CopyPlan.Verb.MARK,
-                                key,
-                                KeepMark.patch(mark),
-                                "onDelete changed",
-                                copy));
+        String mark = KeepMark.wanted(key, Optional.of(copy), context);
+        if (mark.equals(KeepMark.of(copy))) {
+            return Optional.empty();
+        }
+        Document patch = KeepMark.patch(mark);
+        return Optional.of(
+                CopyPlan.Apply.patch(CopyPlan.Verb.MARK, key, patch, "onDelete changed", copy));
     }
 
     private CopyPlan.Apply withMark(CopyPlan.Apply apply) {

@@ -2,6 +2,8 @@ package dev.portolan.propagation.apply;
 
 import dev.portolan.model.resource.Document;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
@@ -15,6 +17,7 @@ import java.util.Set;
  * @param waiting the reason why a write is deferred
  * @param autoscaler the name of the autoscaler in the member that owns the replicas
  */
+@RecordBuilder
 public record CopyState(
         Optional<Failure> failure,
         Optional<Set<String>> driftBaseline,
@@ -22,7 +25,8 @@ public record CopyState(
         Optional<String> waiting,
         Optional<ControlFinding> finding,
         Set<DependencyHold> holds,
-        Optional<String> autoscaler) {
+        Optional<String> autoscaler)
+        implements CopyStateBuilder.With {
     public static final CopyState EMPTY =
             new CopyState(
                     Optional.empty(),
@@ -60,18 +64,8 @@ public record CopyState(
 
     /** Ends the backoff, because a cause of the failure may be gone. */
     public CopyState withoutBackoff() {
-        return afterWrite(
+        return withFailure(
                 failure.map(last ->
-                        new Failure(0, Instant.EPOCH, last.contentDigest(), last.message())),
-                driftBaseline,
-                recentWrite);
-    }
-
-    CopyState afterWrite(
-            Optional<Failure> newFailure,
-            Optional<Set<String>> newBaseline,
-            Optional<RecentWrite> newWrite) {
-        return new CopyState(
-                newFailure, newBaseline, newWrite, waiting, finding, holds, autoscaler);
+                        new Failure(0, Instant.EPOCH, last.contentDigest(), last.message())));
     }
 }

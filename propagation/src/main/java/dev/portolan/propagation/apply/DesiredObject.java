@@ -114,15 +114,8 @@ public record DesiredObject(
         }
         ContentPins.Pin pin = pins.of(member);
         return pin instanceof ContentPins.Pin.Snapshot snapshot
-                ? with().template(
-                                new StoredObject(
-                                        key(),
-                                        template.created(),
-                                        template.revision(),
-                                        snapshot.content()))
-                        .overrides(snapshot.overrides())
-                        .pins(ContentPins.everywhere(pin))
-                        .build()
+                ? withContent(snapshot.content(), snapshot.overrides())
+                        .withPins(ContentPins.everywhere(pin))
                 : withPins(ContentPins.everywhere(pin));
     }
 
@@ -136,15 +129,13 @@ public record DesiredObject(
         return switch (overrides.apply(template.content(), member)) {
             case OverrideResult.Failed failed -> throw new OverrideFailure(failed);
             case OverrideResult.Applied(Document content) ->
-                    with().template(
-                                    new StoredObject(
-                                            key(),
-                                            template.created(),
-                                            template.revision(),
-                                            content))
-                            .overrides(new Overrides(overrides.variantFor(member).rules()))
-                            .build();
+                    withContent(content, new Overrides(overrides.variantFor(member).rules()));
         };
+    }
+
+    private DesiredObject withContent(Document content, Overrides rules) {
+        var stored = new StoredObject(key(), template.created(), template.revision(), content);
+        return with().template(stored).overrides(rules).build();
     }
 
     public Optional<WorkloadInterpreter> interpreter() {

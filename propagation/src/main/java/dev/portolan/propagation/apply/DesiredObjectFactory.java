@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Derives one {@link DesiredObject} from the Placements that refer to it, before any staged
@@ -130,21 +131,17 @@ public record DesiredObjectFactory(
                 .filter(user ->
                         user.workload().equals(key) && user.placement().spec().request().pods() > 0)
                 .findAny()
-                .flatMap(own ->
-                        interpreterOf(key.type())
-                                .map(interpreter ->
-                                        new DesiredObject.CustomWorkload(
-                                                interpreter,
-                                                own.objects()
-                                                        .skip(1)
-                                                        .anyMatch(dependency ->
-                                                                dependency
-                                                                        .type()
-                                                                        .equals(
-                                                                                ResourceType
-                                                                                        .VOLUME_CLAIMS)))))
+                .flatMap(this::customWorkload)
                 .map(desired::withCustom)
                 .orElse(desired);
+    }
+
+    private Optional<DesiredObject.CustomWorkload> customWorkload(PlacedWorkload placed) {
+        Predicate<ResourceKey> isClaim = key -> key.type().equals(ResourceType.VOLUME_CLAIMS);
+        return interpreterOf(placed.workload().type())
+                .map(interpreter ->
+                        new DesiredObject.CustomWorkload(
+                                interpreter, placed.objects().skip(1).anyMatch(isClaim)));
     }
 
     private Optional<WorkloadInterpreter> interpreterOf(ResourceType type) {

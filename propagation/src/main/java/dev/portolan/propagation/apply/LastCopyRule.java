@@ -29,17 +29,12 @@ final class LastCopyRule {
             return Optional.empty();
         }
         var copy = new DesiredObject(asTemplate(live, desired), 0, Map.of());
+        String gateImage = desired.isProtected() ? context.cluster().spec().volumeGateImage() : "";
         Document body =
                 desired.custom()
                         .map(copy::withCustom)
                         .orElse(copy)
-                        .render(
-                                new StorageClassMap(Map.of()),
-                                desired.isProtected()
-                                        ? context.cluster().spec().volumeGateImage()
-                                        : "",
-                                replicas,
-                                federation);
+                        .render(new StorageClassMap(Map.of()), gateImage, replicas, federation);
         var apply =
                 new CopyPlan.Apply(
                         desired.key(),

@@ -57,14 +57,9 @@ public record ManifestApplier(
     }
 
     private ApplyStateMachine.Result send(CopyPlan.Apply apply, ApplyContext context) {
-        Document live =
-                connections
-                        .apply(context.member())
-                        .apply(
-                                apply.body(),
-                                apply.cached(),
-                                requireTerm(),
-                                new ApplyGuard(apply, context.adoption()));
+        MemberConnection connection = connections.apply(context.member());
+        var guard = new ApplyGuard(apply, context.adoption());
+        Document live = connection.apply(apply.body(), apply.cached(), requireTerm(), guard);
         LOG.atLevel(apply.isRoutine() ? Level.DEBUG : Level.INFO)
                 .log(
                         "event=applied member={} object=\"{}\" why=\"{}\"",
@@ -79,18 +74,12 @@ public record ManifestApplier(
 
     private ApplyStateMachine.Result patch(CopyPlan.Apply patch, ClusterName member) {
         boolean releases = patch.verb() == CopyPlan.Verb.RELEASE;
+        MemberConnection.WriteGuard guard =
+                existing ->
+                        Optional.of(NOT_MANAGED)
+                                .filter(_ -> !ManagedMetadata.isManagedBy(existing, federation));
         Optional<Document> live =
-                connections
-                        .apply(member)
-                        .patch(
-                                patch.key(),
-                                patch.body(),
-                                requireTerm(),
-                                existing ->
-                                        Optional.of(NOT_MANAGED)
-                                                .filter(_ ->
-                                                        !ManagedMetadata.isManagedBy(
-                                                                existing, federation)));
+                connections.apply(member).patch(patch.key(), patch.body(), requireTerm(), guard);
         LOG.info(
                 "event={} member={} object=\"{}\" why=\"{}\"",
                 releases ? "released" : "marked",
@@ -104,22 +93,17 @@ public record ManifestApplier(
     public ApplyStateMachine.Result delete(ResourceKey key, ApplyContext context) {
         try {
             return observer.observe(
-                    "delete",
-                    context.member(),
-                    key,
-                    () -> {
-                        connections
-                                .apply(context.member())
-                                .delete(
-                                        key,
-                                        requireTerm(),
-                                        existing -> reasonToKeep(key, existing, context));
-                        LOG.info("event=deleted member={} object=\"{}\"", context.member(), key);
-                        return new ApplyStateMachine.Deleted();
-                    });
+                    "delete", context.member(), key, () -> sendDelete(key, context));
         } catch (RuntimeException e) {
             return new ApplyStateMachine.Failed("", String.valueOf(e.getMessage()));
         }
+    }
+
+    private ApplyStateMachine.Result sendDelete(ResourceKey key, ApplyContext context) {
+        MemberConnection connection = connections.apply(context.member());
+        connection.delete(key, requireTerm(), existing -> reasonToKeep(key, existing, context));
+        LOG.info("event=deleted member={} object=\"{}\"", context.member(), key);
+        return new ApplyStateMachine.Deleted();
     }
 
     private Optional<String> reasonToKeep(

@@ -1,17 +1,19 @@
 package dev.portolan.propagation.apply;
 
+import dev.portolan.model.policy.OverrideRule;
 import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Finds the override rules that select an object. Pure.
@@ -58,17 +60,11 @@ final class PolicyOverrides {
         }
         own.ifPresent(
                 placing -> reaching.removeIf(policy -> policy.display().equals(placing.display())));
-        return new Overrides(
-                Stream.concat(
-                                reaching.stream()
-                                        .map(policy ->
-                                                Overrides.forDependency(
-                                                        policy, template.content())),
-                                own.stream()
-                                        .map(policy ->
-                                                Overrides.forPlaced(policy, template.content())))
-                        .flatMap(part -> part.rules().stream())
-                        .toList());
+        Document content = template.content();
+        List<OverrideRule> rules = new ArrayList<>();
+        reaching.forEach(policy -> rules.addAll(Overrides.forDependency(policy, content).rules()));
+        own.ifPresent(policy -> rules.addAll(Overrides.forPlaced(policy, content).rules()));
+        return new Overrides(List.copyOf(rules));
     }
 
     private static boolean hasDropped(PlacementPolicy policy, Optional<StoredObject> workload) {

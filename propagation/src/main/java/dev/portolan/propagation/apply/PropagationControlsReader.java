@@ -174,13 +174,7 @@ public record PropagationControlsReader(
                 .or(() ->
                         Optional.ofNullable(deleted.get(key))
                                 .map(ControlSettings::of)
-                                .map(last ->
-                                        new ControlSettings(
-                                                false,
-                                                last.onDelete(),
-                                                last.drift(),
-                                                false,
-                                                List.of())))
+                                .map(ControlSettings::afterDeletion))
                 .orElse(ControlSettings.NONE);
     }
 }

@@ -86,7 +86,7 @@ public final class TemplateSanitizer {
                 root.remove("rules");
             }
             // A custom kind may share its name with a built-in one.
-            switch (template.apiVersion().contains(".") ? "" : template.kind()) {
+            switch (apiVersion.contains(".") ? "" : template.kind()) {
                 case "Job" -> sanitizeJob(root);
                 case "Secret" -> encodeStringData(root);
                 case "Service" -> removePlaceholderAddress(root);
@@ -136,16 +136,10 @@ public final class TemplateSanitizer {
             return;
         }
         ObjectNode data = root.withObject("/data");
-        stringData
-                .properties()
-                .forEach(entry ->
-                        data.put(
-                                entry.getKey(),
-                                Base64.getEncoder()
-                                        .encodeToString(
-                                                entry.getValue()
-                                                        .asText()
-                                                        .getBytes(StandardCharsets.UTF_8))));
+        stringData.forEachEntry((key, value) -> {
+            byte[] bytes = value.asText().getBytes(StandardCharsets.UTF_8);
+            data.put(key, Base64.getEncoder().encodeToString(bytes));
+        });
     }
 
     private static void remove(ObjectNode root, String parent, String field) {

@@ -57,14 +57,6 @@ public record VolumeProtection(
         Map<ClusterName, Integer> shares = new HashMap<>(desired.shares());
         mountableIn.ifPresent(members ->
                 shares.replaceAll((member, replicas) -> members.contains(member) ? replicas : 0));
-        return new DesiredObject(
-                desired.template(),
-                desired.asked(),
-                shares,
-                /* isProtected= */ true,
-                substituteClasses,
-                desired.custom(),
-                desired.overrides(),
-                desired.pins());
+        return desired.withShares(shares).withProtection(/* gated= */ true, substituteClasses);
     }
 }

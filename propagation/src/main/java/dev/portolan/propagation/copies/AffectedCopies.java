@@ -51,10 +51,7 @@ final class AffectedCopies {
         DesiredState before = change.before().intents();
         DesiredState after = change.after().intents();
         if (change.reconfigures(member)
-                || !change.before()
-                        .controls()
-                        .suspendedMembers()
-                        .equals(change.after().controls().suspendedMembers())) {
+                || change.changes(snapshot -> snapshot.controls().suspendedMembers())) {
             return all(change.after(), view);
         }
         Set<ResourceKey> keys = new HashSet<>(change.rerenderedIn(member));

@@ -45,19 +45,12 @@ record CopyEvents(LeaderContext leader) {
                         state.failure()
                                 .map(failure ->
                                         Map.entry(failure.contentDigest(), failure.message())),
-                failure ->
-                        leader.recordOnCopy(
-                                copy,
-                                EventSink.Severity.Warning,
-                                "NotApplied",
-                                failure.getValue()));
+                failure -> leader.warn(copy, "NotApplied", failure.getValue()));
         ifNew(
                 before,
                 after,
                 state -> state.waiting().filter(OverrideFailure::isCauseOf),
-                reason ->
-                        leader.recordOnCopy(
-                                copy, EventSink.Severity.Warning, OverrideFailure.REASON, reason));
+                reason -> leader.warn(copy, OverrideFailure.REASON, reason));
         ifNew(before, after, CopyState::finding, finding -> recordFinding(copy, finding));
         ifNew(
                 before,

@@ -69,29 +69,27 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
 
     private synchronized void onViewChanged(ViewChange change, Consumer<CopyKey> enqueue) {
         ClusterName name = change.member();
-        members.computeIfAbsent(
-                        name,
-                        _ ->
-                                new Member(
-                                        new MemberCopies(
-                                                snapshot,
-                                                change.before(),
-                                                key -> enqueue.accept(new CopyKey(name, key))),
-                                        new ApplyStateMachine(
-                                                leader.federation(), leader.options())))
-                .copies()
-                .onViewChanged(change);
+        Member member = members.get(name);
+        if (member == null) {
+            var copies =
+                    new MemberCopies(
+                            snapshot,
+                            change.before(),
+                            key -> enqueue.accept(new CopyKey(name, key)));
+            member =
+                    new Member(
+                            copies, new ApplyStateMachine(leader.federation(), leader.options()));
+            members.put(name, member);
+        }
+        member.copies().onViewChanged(change);
         if (change.isRemoval()) {
             members.remove(name);
         }
         if (!change.replicaCounts().isEmpty()) {
-            Maps.filterKeys(members, other -> !other.equals(name))
-                    .values()
-                    .forEach(other ->
-                            other.copies()
-                                    .onReplicasChanged(
-                                            change.replicaCounts(),
-                                            leader.views().replicaCounts()));
+            for (Member other : Maps.filterKeys(members, key -> !key.equals(name)).values()) {
+                other.copies()
+                        .onReplicasChanged(change.replicaCounts(), leader.views().replicaCounts());
+            }
         }
     }
 

@@ -35,6 +35,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -111,15 +112,9 @@ final class DerivedObjects {
                 Maps.transformValues(snapshot.members(), FederationSnapshot.Member::cluster);
         PersistentMap<ServiceRef, MergedExport> exported = snapshot.services().exported();
         for (Namespace namespace : outdatedNamespaces(snapshot, view)) {
-            List<MergedExport> services =
-                    exported
-                            .keySet()
-                            .range(
-                                    new ServiceRef(namespace, ""),
-                                    service -> service.namespace().equals(namespace))
-                            .stream()
-                            .map(exported::get)
-                            .toList();
+            var first = new ServiceRef(namespace, "");
+            var names = exported.keySet().range(first, ref -> ref.namespace().equals(namespace));
+            List<MergedExport> services = names.stream().map(exported::get).toList();
             Set<ResourceKey> keys =
                     replace(
                             importKeys.getOrDefault(namespace, Set.of()),
@@ -140,14 +135,8 @@ final class DerivedObjects {
                         || PersistentMap.changedKeys(lastSnapshot.members(), snapshot.members())
                                 .stream()
                                 .anyMatch(member ->
-                                        !lastSnapshot
-                                                .members()
-                                                .find(member)
-                                                .map(DerivedObjects::fieldsOf)
-                                                .equals(
-                                                        snapshot.members()
-                                                                .find(member)
-                                                                .map(DerivedObjects::fieldsOf)));
+                                        !fieldsIn(lastSnapshot, member)
+                                                .equals(fieldsIn(snapshot, member)));
         Set<Namespace> namespaces =
                 new HashSet<>(
                         PersistentSet.changedElements(lastView.namespaces(), view.namespaces()));
@@ -164,6 +153,10 @@ final class DerivedObjects {
                     .forEach(service -> namespaces.add(service.namespace()));
         }
         return namespaces;
+    }
+
+    private static Optional<List<Object>> fieldsIn(FederationSnapshot snapshot, ClusterName name) {
+        return snapshot.members().find(name).map(DerivedObjects::fieldsOf);
     }
 
     private Set<ResourceKey> replace(Set<ResourceKey> before, Map<ResourceKey, Document> after) {

@@ -1,5 +1,7 @@
 package dev.portolan.propagation.copies;
 
+import com.google.common.collect.Maps;
+
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.members.agent.AgentObjects;
@@ -18,6 +20,7 @@ import dev.portolan.propagation.observe.ViewChange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -40,32 +43,29 @@ public final class DerivedObjectsReconciler implements Reconciler<ClusterName> {
     @Override
     public List<Subscription> subscribe(Consumer<ClusterName> enqueue) {
         return List.of(
-                leader.feed()
-                        .subscribe(change -> {
-                            if (affectsAllMembers(change)) {
-                                leader.views().all().keySet().forEach(enqueue);
-                            } else if (change.objects().stream()
-                                    .anyMatch(DerivedObjectsReconciler::isInventory)) {
-                                change.after()
-                                        .members()
-                                        .forEach((name, member) -> {
-                                            if (member.object()
-                                                    .content()
-                                                    .has(
-                                                            "metadata",
-                                                            "annotations",
-                                                            MemberInventoryPlan.COPY_ANNOTATION)) {
-                                                enqueue.accept(name);
-                                            }
-                                        });
-                            }
-                        }),
+                leader.feed().subscribe(change -> affectedBy(change).forEach(enqueue)),
                 leader.views()
                         .subscribe(change -> {
                             if (affectsMember(change)) {
                                 enqueue.accept(change.member());
                             }
                         }));
+    }
+
+    private Set<ClusterName> affectedBy(FederationChange change) {
+        if (affectsAllMembers(change)) {
+            return leader.views().all().keySet();
+        }
+        return change.objects().stream().anyMatch(DerivedObjectsReconciler::isInventory)
+                ? Maps.filterValues(
+                                change.after().members(), DerivedObjectsReconciler::wantsProfiles)
+                        .keySet()
+                : Set.of();
+    }
+
+    private static boolean wantsProfiles(FederationSnapshot.Member member) {
+        Document content = member.object().content();
+        return content.has("metadata", "annotations", MemberInventoryPlan.COPY_ANNOTATION);
     }
 
     private static boolean affectsAllMembers(FederationChange change) {

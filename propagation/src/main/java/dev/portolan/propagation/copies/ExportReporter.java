@@ -10,13 +10,15 @@ import dev.portolan.model.resource.ResourceStore.Subscription;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.ServiceRef;
 import dev.portolan.propagation.apply.CopyKey;
+import dev.portolan.propagation.desired.FederationChange;
 import dev.portolan.propagation.imports.ExportConditions;
 import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberView;
+import dev.portolan.propagation.observe.ViewChange;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -31,52 +33,38 @@ public record ExportReporter(
         implements Reconciler<CopyKey> {
     @Override
     public List<Subscription> subscribe(Consumer<CopyKey> enqueue) {
-        BiConsumer<MemberView, Stream<ResourceKey>> enqueueExports =
-                (view, keys) ->
-                        keys.filter(key ->
-                                        key.type().equals(ResourceType.SERVICE_EXPORTS)
-                                                && view.localObjects().containsKey(key))
-                                .forEach(key -> enqueue.accept(new CopyKey(view.member(), key)));
         return List.of(
-                leader.feed()
-                        .subscribe(change -> {
-                            if (!change.services().isEmpty() || change.isFirst()) {
-                                leader.views()
-                                        .all()
-                                        .values()
-                                        .forEach(view ->
-                                                enqueueExports.accept(
-                                                        view,
-                                                        change.isFirst()
-                                                                ? view
-                                                                        .localObjects()
-                                                                        .keySet()
-                                                                        .stream()
-                                                                : change.services().stream()
-                                                                        .map(
-                                                                                ExportReporter
-                                                                                        ::keyOf)));
-                            }
-                        }),
-                leader.views()
-                        .subscribe(change ->
-                                enqueueExports.accept(
-                                        change.after(),
-                                        change.changes(MemberView::isReady)
-                                                ? change.after().localObjects().keySet().stream()
-                                                : Stream.concat(
-                                                        change
-                                                                .changedKeys(
-                                                                        MemberView::localObjects)
-                                                                .stream(),
-                                                        change
-                                                                .changedKeys(MemberView::services)
-                                                                .stream()
-                                                                .map(ExportReporter::keyOf)))));
+                leader.feed().subscribe(change -> affectedBy(change).forEach(enqueue)),
+                leader.views().subscribe(change -> affectedBy(change).forEach(enqueue)));
     }
 
-    private static ResourceKey keyOf(ServiceRef service) {
-        return service.key(ResourceType.SERVICE_EXPORTS);
+    private Stream<CopyKey> affectedBy(FederationChange change) {
+        if (change.services().isEmpty() && !change.isFirst()) {
+            return Stream.empty();
+        }
+        return leader.views().all().values().stream()
+                .flatMap(view ->
+                        change.isFirst()
+                                ? exportsAmong(view, view.localObjects().keySet(), Set.of())
+                                : exportsAmong(view, Set.of(), change.services()));
+    }
+
+    private static Stream<CopyKey> affectedBy(ViewChange change) {
+        MemberView view = change.after();
+        return change.changes(MemberView::isReady)
+                ? exportsAmong(view, view.localObjects().keySet(), Set.of())
+                : exportsAmong(
+                        view,
+                        change.changedKeys(MemberView::localObjects),
+                        change.changedKeys(MemberView::services));
+    }
+
+    private static Stream<CopyKey> exportsAmong(
+            MemberView view, Set<ResourceKey> keys, Set<ServiceRef> services) {
+        ResourceType type = ResourceType.SERVICE_EXPORTS;
+        return Stream.concat(keys.stream(), services.stream().map(service -> service.key(type)))
+                .filter(key -> key.type().equals(type) && view.localObjects().containsKey(key))
+                .map(key -> new CopyKey(view.member(), key));
     }
 
     @Override

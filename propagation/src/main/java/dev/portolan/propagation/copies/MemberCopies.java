@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -90,17 +91,11 @@ final class MemberCopies {
     synchronized void onReplicasChanged(
             Set<ResourceKey> workloads,
             Map<ResourceKey, Map<ClusterName, MemberReplicaCounts>> counts) {
-        onChanged(
-                isWritable(),
-                () ->
-                        Sets.filter(
-                                workloads,
-                                key ->
-                                        AffectedCopies.isMoving(
-                                                key,
-                                                snapshot,
-                                                view,
-                                                counts.getOrDefault(key, Map.of()))));
+        Predicate<ResourceKey> isMoving =
+                key ->
+                        AffectedCopies.isMoving(
+                                key, snapshot, view, counts.getOrDefault(key, Map.of()));
+        onChanged(isWritable(), () -> Sets.filter(workloads, isMoving::test));
     }
 
     /** Ends every backoff, because a cause of failures may be gone. */

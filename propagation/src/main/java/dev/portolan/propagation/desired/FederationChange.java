@@ -125,6 +125,11 @@ public record FederationChange(
                         .equals(after.members().find(member).map(part));
     }
 
+    /** Returns true if a part of the snapshot differs. */
+    public boolean changes(Function<FederationSnapshot, ?> part) {
+        return !part.apply(before).equals(part.apply(after));
+    }
+
     /** Returns the objects in a member whose manifest may have changed with its MemberCluster. */
     public Collection<ResourceKey> rerenderedIn(ClusterName member) {
         Set<ResourceKey> placed = after.intents().byMember().get(member);

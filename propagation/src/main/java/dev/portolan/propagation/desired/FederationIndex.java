@@ -55,7 +55,7 @@ public final class FederationIndex {
     private PersistentMap<ResourceKey, StoredObject> objects = PersistentMap.empty();
     private PersistentMap<ResourceKey, StoredObject> deleted = PersistentMap.empty();
     private PersistentMap<ClusterName, Member> members = PersistentMap.empty();
-    private Set<ClusterName> suspendedMembers = Set.of();
+    private PersistentSet<ClusterName> suspendedMembers = PersistentSet.empty();
 
     /** The keys of the CustomResourceDefinitions, by API group. */
     private PersistentIndex<String, ResourceKey> definitions = PersistentIndex.empty();
@@ -148,12 +148,8 @@ public final class FederationIndex {
                 storageChanged |=
                         !before.map(FederationIndex::storageOf)
                                 .equals(member.map(FederationIndex::storageOf));
-                suspendedMembers =
-                        PersistentSet.copyOf(suspendedMembers)
-                                .updated(
-                                        name.get(),
-                                        member.filter(found -> found.cluster().spec().suspend())
-                                                .isPresent());
+                boolean suspends = member.isPresent() && member.get().cluster().spec().suspend();
+                suspendedMembers = suspendedMembers.updated(name.get(), suspends);
             }
         }
         return storageChanged;
@@ -183,22 +179,19 @@ public final class FederationIndex {
                 ResourceType type = ResourceType.parse(key.name());
                 groups.add(type.group());
                 definitions = definitions.updated(type.group(), key, objects.containsKey(key));
-                customStatusTypes =
-                        customStatusTypes.updated(
-                                type,
-                                !PORTOLAN_GROUPS.contains(type.group())
-                                        && objects.find(key)
-                                                .filter(definition ->
-                                                        CustomKind.of(
-                                                                        definition.content(),
-                                                                        _ -> Optional.empty())
-                                                                .hasStatus())
-                                                .isPresent());
+                boolean isCustom = !PORTOLAN_GROUPS.contains(type.group());
+                customStatusTypes = customStatusTypes.updated(type, isCustom && definesStatus(key));
             }
         }
         return groups.stream()
                 .flatMap(group -> placements.inGroup(group).stream())
                 .collect(Collectors.toSet());
+    }
+
+    private boolean definesStatus(ResourceKey definition) {
+        return objects.find(definition)
+                .map(found -> CustomKind.of(found.content(), _ -> Optional.empty()).hasStatus())
+                .orElse(false);
     }
 
     private List<Document> definitionsOf(String group) {
@@ -247,15 +240,8 @@ public final class FederationIndex {
     }
 
     private void updateUses(ResourceKey key, PropagationControlsReader reader) {
-        uses =
-                uses.updated(
-                        key,
-                        Optional.of(
-                                        reader.usesOf(
-                                                key,
-                                                placements.allUsersOf(key),
-                                                controlled::contains))
-                                .filter(found -> !found.isEmpty()));
+        var found = reader.usesOf(key, placements.allUsersOf(key), controlled::contains);
+        uses = found.isEmpty() ? uses.without(key) : uses.with(key, found);
     }
 
     private void updateIntent(ResourceKey key) {

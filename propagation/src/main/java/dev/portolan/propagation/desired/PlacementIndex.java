@@ -116,9 +116,8 @@ final class PlacementIndex {
             for (ResourceKey placement : placing(key)) {
                 placements.add(placement);
                 if (!objects.containsKey(key)) {
-                    markAll(
-                            placement,
-                            outdated); // The settings of a deleted template may have changed.
+                    // The settings of a deleted template may have changed.
+                    markAll(placement, outdated);
                 }
             }
         }
@@ -132,21 +131,14 @@ final class PlacementIndex {
             } else {
                 unreadable.remove(key);
             }
-            replace(
-                    key,
-                    parsed.map(placement ->
-                            describe(
-                                    PlacedWorkload.of(
-                                            placement,
-                                            definitions.apply(
-                                                    ResourceType.groupOf(
-                                                            placement
-                                                                    .spec()
-                                                                    .workload()
-                                                                    .apiVersion()))),
-                                    objects.containsKey(key),
-                                    objects)),
-                    outdated);
+            Optional<Known> next =
+                    parsed.map(placement -> {
+                        String group =
+                                ResourceType.groupOf(placement.spec().workload().apiVersion());
+                        var placed = PlacedWorkload.of(placement, definitions.apply(group));
+                        return describe(placed, objects.containsKey(key), objects);
+                    });
+            replace(key, next, outdated);
         }
     }
 
@@ -192,24 +184,22 @@ final class PlacementIndex {
                                                 found -> VolumeProtection.claimsOf(found).stream()))
                         .collect(Collectors.toSet());
         Placement.Spec spec = placed.placement().spec();
+        Optional<TemplateTraits> traits =
+                template.flatMap(found -> StoredObjects.parse(found, _ -> traitsOf(found)));
         return new Known(
                 placed,
                 ImmutableCopy.of(references),
                 new Influence(
-                        exists,
-                        spec.policy(),
-                        placed.members(),
-                        spec.dependencies(),
-                        template.flatMap(found ->
-                                StoredObjects.parse(
-                                        found,
-                                        content ->
-                                                new TemplateTraits(
-                                                        content.apiVersion(),
-                                                        content.labels(),
-                                                        ControlSettings.of(found),
-                                                        ReservationAnnotation.expiry(content)
-                                                                .isPresent())))));
+                        exists, spec.policy(), placed.members(), spec.dependencies(), traits));
+    }
+
+    private static TemplateTraits traitsOf(StoredObject template) {
+        Document content = template.content();
+        return new TemplateTraits(
+                content.apiVersion(),
+                content.labels(),
+                ControlSettings.of(template),
+                ReservationAnnotation.expiry(content).isPresent());
     }
 
     private void replace(ResourceKey key, Optional<Known> next, Outdated outdated) {

@@ -65,15 +65,11 @@ final class RecoveryIndex {
             if (key.type().equals(ResourceType.PROTECTED_APPLICATIONS)) {
                 replaceApplication(key, objects.find(key), workloads);
             } else if (key.type().equals(ResourceType.RECOVERY_OPERATIONS)) {
-                runningDrills.compute(
-                        key,
-                        (_, _) ->
-                                objects.find(key)
-                                        .flatMap(object ->
-                                                StoredObjects.parse(
-                                                        object, RecoveryOperation::read))
-                                        .filter(operation -> operation.drillMember().isPresent())
-                                        .orElse(null));
+                runningDrills.remove(key);
+                objects.find(key)
+                        .flatMap(object -> StoredObjects.parse(object, RecoveryOperation::read))
+                        .filter(operation -> operation.drillMember().isPresent())
+                        .ifPresent(drill -> runningDrills.put(key, drill));
             } else if (key.type().equals(ResourceType.REPLICATION_POLICIES)) {
                 workloads.addAll(applicationsByWorkload.keySet());
             }
@@ -134,24 +130,18 @@ final class RecoveryIndex {
             ProtectedApplication application,
             PersistentMap<ResourceKey, StoredObject> objects,
             Map<ClusterName, Member> members) {
-        return application
-                .status()
-                .workloadMember()
-                .map(members::get)
-                .flatMap(primary ->
-                        objects.find(
-                                        ResourceKey.of(
-                                                ResourceType.REPLICATION_POLICIES,
-                                                application.spec().policyRef()))
-                                .flatMap(object ->
-                                        StoredObjects.parse(object, ReplicationPolicy::read))
-                                .map(ReplicationPolicy::spec)
-                                .<Map<String, String>>map(policy ->
-                                        Maps.toMap(
-                                                policy.storageClassMap().keySet(),
-                                                name ->
-                                                        policy.storageClassOn(
-                                                                primary.cluster(), name))))
+        Member primary = application.status().workloadMember().map(members::get).orElse(null);
+        if (primary == null) {
+            return Map.of();
+        }
+        var key = ResourceKey.of(ResourceType.REPLICATION_POLICIES, application.spec().policyRef());
+        return objects.find(key)
+                .flatMap(object -> StoredObjects.parse(object, ReplicationPolicy::read))
+                .map(ReplicationPolicy::spec)
+                .<Map<String, String>>map(policy ->
+                        Maps.toMap(
+                                policy.storageClassMap().keySet(),
+                                name -> policy.storageClassOn(primary.cluster(), name)))
                 .orElse(Map.of());
     }
 

@@ -53,18 +53,18 @@ final class ServiceIndex {
             reports.remove(before, key);
             outdated.add(before);
         }
-        stored.ifPresent(object ->
-                StoredObjects.parse(object, MemberService::read)
-                        .ifPresent(report -> {
-                            var service =
-                                    new ServiceRef(report.namespace(), report.spec().service());
-                            serviceOfReport.put(key, service);
-                            reports.put(
-                                    service,
-                                    key,
-                                    new MergedExport.ReportedService(object.created(), report));
-                            outdated.add(service);
-                        }));
+        MemberService report =
+                stored.flatMap(object -> StoredObjects.parse(object, MemberService::read))
+                        .orElse(null);
+        if (report != null) {
+            var service = new ServiceRef(report.namespace(), report.spec().service());
+            serviceOfReport.put(key, service);
+            reports.put(
+                    service,
+                    key,
+                    new MergedExport.ReportedService(stored.orElseThrow().created(), report));
+            outdated.add(service);
+        }
     }
 
     private void merge(ServiceRef service, Optional<StoredObject> export) {
@@ -77,23 +77,17 @@ final class ServiceIndex {
                                                 .flatMap(time -> time)
                                                 .orElse(Instant.EPOCH)))
                         .orElse(Map.of());
+        Optional<ExportSettings> settings =
+                export.map(object ->
+                        StoredObjects.parse(object, ExportSettings::of)
+                                .orElse(ExportSettings.NONE));
+        Optional<MergedExport> merged = MergedExport.of(since, reported).stream().findAny();
+        boolean isExternal =
+                reported.stream().anyMatch(report -> report.service().spec().externalName());
         services =
                 new FederationSnapshot.Services(
-                        services.exports()
-                                .updated(
-                                        service,
-                                        export.map(object ->
-                                                StoredObjects.parse(object, ExportSettings::of)
-                                                        .orElse(ExportSettings.NONE))),
-                        services.exported()
-                                .updated(
-                                        service,
-                                        MergedExport.of(since, reported).stream().findAny()),
-                        services.externalNames()
-                                .updated(
-                                        service,
-                                        reported.stream()
-                                                .anyMatch(report ->
-                                                        report.service().spec().externalName())));
+                        services.exports().updated(service, settings),
+                        services.exported().updated(service, merged),
+                        services.externalNames().updated(service, isExternal));
     }
 }

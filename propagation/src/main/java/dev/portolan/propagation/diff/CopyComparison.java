@@ -60,12 +60,11 @@ public final class CopyComparison {
             // A staged rollout delays a change. The comparison shows its end.
             objects.replaceAll((_, desired) -> desired.withPins(ContentPins.NONE));
             Map<Namespace, Map<ClusterName, Integer>> hosts = new HashMap<>();
-            objects.forEach((key, desired) ->
-                    desired.shares()
-                            .keySet()
-                            .forEach(member ->
-                                    hosts.computeIfAbsent(key.namespace(), _ -> new HashMap<>())
-                                            .put(member, 0)));
+            objects.forEach((key, desired) -> {
+                for (ClusterName member : desired.shares().keySet()) {
+                    hosts.computeIfAbsent(key.namespace(), _ -> new HashMap<>()).put(member, 0);
+                }
+            });
             hosts.forEach((namespace, shares) ->
                     snapshot.objects()
                             .find(ResourceKey.of(ResourceType.NAMESPACES, namespace.name()))

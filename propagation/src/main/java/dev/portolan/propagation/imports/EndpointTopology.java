@@ -37,11 +37,8 @@ final class EndpointTopology {
                 distribution.equals(SAME_NODE)
                         && service.exporters().stream()
                                 .filter(exporter -> exporter.cluster().equals(importer.name()))
-                                .anyMatch(localExport ->
-                                        localExport
-                                                .traffic()
-                                                .trafficDistribution()
-                                                .equals(SAME_NODE));
+                                .map(localExport -> localExport.traffic().trafficDistribution())
+                                .anyMatch(SAME_NODE::equals);
     }
 
     /**

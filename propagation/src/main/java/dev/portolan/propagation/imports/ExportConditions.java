@@ -86,18 +86,12 @@ public final class ExportConditions {
             Document export, ExportSource source, Optional<MergedExport> merged, Instant now) {
         Optional<MergedExport> contributedTo =
                 merged.filter(service -> contributesTo(source, service));
-        boolean conflicting = merged.isPresent() && !conflicts(merged.get()).isEmpty();
+        List<Conflict> conflicts =
+                merged.map(service -> service.resolution().conflicts()).orElse(List.of());
         return List.of(
                 validCondition(export, source, contributedTo, now),
                 readyCondition(source, contributedTo, now),
-                Condition.of(
-                        "Conflict",
-                        conflicting,
-                        conflicting ? conflictReasons(merged.get()) : "NoConflicts",
-                        conflicting
-                                ? conflictMessages(merged.get())
-                                : "all exports of this name agree",
-                        now));
+                conflictCondition(conflicts, now));
     }
 
     private static Condition validCondition(
@@ -106,43 +100,31 @@ public final class ExportConditions {
             Optional<MergedExport> contributedTo,
             Instant now) {
         if (export.namespace().isSystem()) {
-            return Condition.of(
-                    "Valid",
-                    false,
-                    "SystemNamespace",
+            String message =
                     "services in "
                             + export.namespace()
-                            + " cannot be exported; use another namespace",
-                    now);
+                            + " cannot be exported; use another namespace";
+            return Condition.of("Valid", false, "SystemNamespace", message, now);
         }
         if (contributedTo.isPresent() || source.service() == ServiceState.EXPORTABLE) {
             List<String> ignoredMetadata = ExportedMetadata.rejectedEntries(export);
-            return Condition.of(
-                    "Valid",
-                    true,
-                    "Valid",
+            String message =
                     "there is a Service to export"
                             + (ignoredMetadata.isEmpty()
                                     ? ""
                                     : "; its imports cannot have "
-                                            + String.join(", ", ignoredMetadata)),
-                    now);
+                                            + String.join(", ", ignoredMetadata));
+            return Condition.of("Valid", true, "Valid", message, now);
         }
-        return source.service() == ServiceState.EXTERNAL_NAME
-                ? Condition.of(
-                        "Valid",
-                        false,
-                        "InvalidServiceType",
-                        "a Service of type ExternalName cannot be exported",
-                        now)
-                : Condition.of(
-                        "Valid",
-                        false,
-                        "NoService",
-                        source.member()
-                                .map(member -> "there is no Service of this name in " + member)
-                                .orElse("no member has a Service of this name"),
-                        now);
+        if (source.service() == ServiceState.EXTERNAL_NAME) {
+            String message = "a Service of type ExternalName cannot be exported";
+            return Condition.of("Valid", false, "InvalidServiceType", message, now);
+        }
+        String message =
+                source.member()
+                        .map(member -> "there is no Service of this name in " + member)
+                        .orElse("no member has a Service of this name");
+        return Condition.of("Valid", false, "NoService", message, now);
     }
 
     private static Condition readyCondition(
@@ -152,22 +134,16 @@ public final class ExportConditions {
         }
         boolean excluded =
                 source.member().filter(contributedTo.get().resolution()::excludes).isPresent();
-        return excluded
-                ? Condition.of(
-                        "Ready",
-                        false,
-                        "Failed",
-                        "this export is excluded because an older export has a different type",
-                        now)
-                : Condition.of(
-                        "Ready",
-                        true,
-                        "Exported",
-                        "exported by "
-                                + contributedTo.get().clusters().stream()
-                                        .map(ClusterName::value)
-                                        .collect(Collectors.joining(", ")),
-                        now);
+        if (excluded) {
+            String message = "this export is excluded because an older export has a different type";
+            return Condition.of("Ready", false, "Failed", message, now);
+        }
+        String message =
+                "exported by "
+                        + contributedTo.get().clusters().stream()
+                                .map(ClusterName::value)
+                                .collect(Collectors.joining(", "));
+        return Condition.of("Ready", true, "Exported", message, now);
     }
 
     private static boolean contributesTo(ExportSource source, MergedExport service) {
@@ -176,25 +152,24 @@ public final class ExportConditions {
                 || service.resolution().excludes(source.member().get());
     }
 
-    private static List<Conflict> conflicts(MergedExport service) {
-        return service.resolution().conflicts();
-    }
-
-    /** Joins the reasons with commas, as the MCS API specifies. */
-    private static String conflictReasons(MergedExport service) {
-        return conflicts(service).stream()
-                .map(conflict -> conflict.field().reason())
-                .distinct()
-                .collect(Collectors.joining(","));
-    }
-
-    private static String conflictMessages(MergedExport service) {
-        String joined =
-                conflicts(service).stream()
-                        .map(Conflict::message)
-                        .collect(Collectors.joining("; "));
+    private static String conflictMessages(List<Conflict> conflicts) {
+        String joined = conflicts.stream().map(Conflict::message).collect(Collectors.joining("; "));
         return joined.length() <= MAX_MESSAGE_CHARS
                 ? joined
                 : joined.substring(0, MAX_MESSAGE_CHARS) + "...";
+    }
+
+    /** Joins the reasons with commas, as the MCS API specifies. */
+    private static Condition conflictCondition(List<Conflict> conflicts, Instant now) {
+        if (conflicts.isEmpty()) {
+            return Condition.of(
+                    "Conflict", false, "NoConflicts", "all exports of this name agree", now);
+        }
+        String reasons =
+                conflicts.stream()
+                        .map(conflict -> conflict.field().reason())
+                        .distinct()
+                        .collect(Collectors.joining(","));
+        return Condition.of("Conflict", true, reasons, conflictMessages(conflicts), now);
     }
 }

@@ -7,6 +7,7 @@ import dev.portolan.model.resource.Document;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * A StatefulSet's pod that is neither ready nor up to date. Under {@code OrderedReady}, Kubernetes
@@ -25,15 +26,12 @@ public record BlockingPod(String name, String uid, boolean isAbandoned) {
                 || !copy.text("spec", "updateStrategy", "type").equals("RollingUpdate")) {
             return List.of();
         }
+        String current = copy.text("status", "currentRevision");
+        Predicate<Document> isAbandoned =
+                pod -> partition(copy) == 0 && !revision(pod).equals(current);
         return pods.stream()
                 .filter(pod -> blocks(pod, copy))
-                .map(pod ->
-                        new BlockingPod(
-                                pod.name(),
-                                pod.uid(),
-                                partition(copy) == 0
-                                        && !revision(pod)
-                                                .equals(copy.text("status", "currentRevision"))))
+                .map(pod -> new BlockingPod(pod.name(), pod.uid(), isAbandoned.test(pod)))
                 .sorted(Comparator.comparing(BlockingPod::name))
                 .toList();
     }

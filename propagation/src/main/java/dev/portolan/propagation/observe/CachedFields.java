@@ -89,13 +89,8 @@ final class CachedFields {
                 copyFields(
                         condition, conditions.addObject(), "type", "status", "lastTransitionTime");
             } else if (condition.path("reason").asText().equals("Unschedulable")) {
-                copyFields(
-                                condition,
-                                conditions.addObject(),
-                                "type",
-                                "status",
-                                "reason",
-                                "lastTransitionTime")
+                ObjectNode kept = conditions.addObject();
+                copyFields(condition, kept, "type", "status", "reason", "lastTransitionTime")
                         .put("message", MessageText.abbreviate(condition.path("message").asText()));
             }
         }
@@ -154,14 +149,8 @@ final class CachedFields {
                         "creationTimestamp",
                         "deletionTimestamp");
         for (JsonNode owner : object.at("metadata", "ownerReferences")) {
-            copyFields(
-                    owner,
-                    metadata.withArrayProperty("ownerReferences").addObject(),
-                    "apiVersion",
-                    "kind",
-                    "name",
-                    "uid",
-                    "controller");
+            ObjectNode kept = metadata.withArrayProperty("ownerReferences").addObject();
+            copyFields(owner, kept, "apiVersion", "kind", "name", "uid", "controller");
         }
         return root;
     }

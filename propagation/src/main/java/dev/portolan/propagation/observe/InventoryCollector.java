@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Computes a member cluster's {@link MemberInventory}, its capacity for scheduling, from its nodes,
@@ -206,6 +207,12 @@ final class InventoryCollector {
                 .anyMatch(condition ->
                         condition.path("type").asText().equals("Ready")
                                 && condition.path("status").asText().equals("True"));
+    }
+
+    /** Returns the pods that are ready and not being deleted. */
+    static Stream<Document> serving(List<Document> pods) {
+        return pods.stream()
+                .filter(pod -> isReady(pod) && !pod.has("metadata", "deletionTimestamp"));
     }
 
     private static boolean isSchedulable(Document node) {

@@ -1,5 +1,6 @@
 package dev.portolan.propagation.observe;
 
+import dev.portolan.controller.ReconcileResult;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.model.cluster.ClusterName;
@@ -10,10 +11,13 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.propagation.apply.CopyKey;
+import dev.portolan.propagation.apply.DesiredObject;
 import dev.portolan.propagation.desired.FederationFeed;
 import dev.portolan.propagation.desired.FederationSnapshot;
 
 import java.time.InstantSource;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The caches and ports that the controllers of members share during one term as leader.
@@ -40,16 +44,23 @@ public record LeaderContext(
     /** Records an event about a copy on its template, or else on its member. */
     public void recordOnCopy(
             CopyKey copy, EventSink.Severity severity, String reason, String message) {
-        feed.current()
-                .flatMap(snapshot -> snapshot.desired(copy.object()))
-                .ifPresentOrElse(
-                        desired -> events.record(desired.template(), severity, reason, message),
-                        () ->
-                                recordOnMember(
-                                        copy.member(),
-                                        severity,
-                                        reason,
-                                        copy.object() + ": " + message));
+        Optional<DesiredObject> desired =
+                feed.current().flatMap(snapshot -> snapshot.desired(copy.object()));
+        if (desired.isPresent()) {
+            events.record(desired.get().template(), severity, reason, message);
+        } else {
+            recordOnMember(copy.member(), severity, reason, copy.object() + ": " + message);
+        }
+    }
+
+    /** Records a warning with {@link #recordOnCopy}. */
+    public void warn(CopyKey copy, String reason, String message) {
+        recordOnCopy(copy, EventSink.Severity.Warning, reason, message);
+    }
+
+    /** Reconciles with the current snapshot. Before the first one, there is nothing to do. */
+    public ReconcileResult withSnapshot(Function<FederationSnapshot, ReconcileResult> reconcile) {
+        return feed.current().map(reconcile).orElse(ReconcileResult.DONE);
     }
 
     /**

@@ -36,14 +36,11 @@ public final class MemberStatusCache {
 
     /** Sends every change to a listener, in order, after one for each current view. */
     public synchronized ResourceStore.Subscription subscribe(Consumer<ViewChange> listener) {
-        views.forEach((member, view) ->
-                listener.accept(
-                        new ViewChange(
-                                MemberView.unknown(member),
-                                view,
-                                false,
-                                changedObjects(MemberView.unknown(member), view),
-                                Set.of())));
+        views.forEach((member, view) -> {
+            MemberView unknown = MemberView.unknown(member);
+            listener.accept(
+                    new ViewChange(unknown, view, false, changedObjects(unknown, view), Set.of()));
+        });
         return listeners.add(listener);
     }
 
@@ -115,12 +112,8 @@ public final class MemberStatusCache {
             Optional<MemberReplicaCounts> own = replicaCountsIn(after, key);
             var all = PersistentMap.copyOf(newCounts.getOrDefault(key, Map.of()));
             if (!own.equals(all.find(member))) {
-                newCounts =
-                        newCounts.updated(
-                                key,
-                                Optional.<Map<ClusterName, MemberReplicaCounts>>of(
-                                                all.updated(member, own))
-                                        .filter(rest -> !rest.isEmpty()));
+                var next = all.updated(member, own);
+                newCounts = next.isEmpty() ? newCounts.without(key) : newCounts.with(key, next);
                 recounted.add(key);
             }
         }

@@ -152,22 +152,14 @@ final class MemberViewUpdater {
         managedObjects.find(key).ifPresent(copy -> managedByUid.remove(copy.uid()));
         managedObjects = managedObjects.updated(key, input.snapshot().findManaged(key, federation));
         managedObjects.find(key).ifPresent(copy -> managedByUid.put(copy.uid(), key));
-        reindex(
-                        objectsByService,
-                        key,
-                        before,
-                        after,
-                        object -> ServiceReports.readersOf(key, object))
-                .forEach(outdatedServices::add);
+        Function<Document, Stream<ServiceRef>> readers =
+                object -> ServiceReports.readersOf(key, object);
+        outdatedServices.addAll(reindex(objectsByService, key, before, after, readers));
         ResourceType type = key.type();
         if (type.equals(ResourceType.EVENTS)) {
-            reindex(
-                            eventsByUid,
-                            key,
-                            before,
-                            after,
-                            event -> Stream.of(event.text("involvedObject", "uid")))
-                    .stream()
+            Function<Document, Stream<String>> subject =
+                    event -> Stream.of(event.text("involvedObject", "uid"));
+            reindex(eventsByUid, key, before, after, subject).stream()
                     .flatMap(uid -> Stream.ofNullable(managedByUid.get(uid)))
                     .forEach(outdated::add);
         } else if (type.equals(ResourceType.NAMESPACES)) {
@@ -209,27 +201,25 @@ final class MemberViewUpdater {
         // A StatefulSet that was scaled to zero only to keep its claims counts as deleted. Only its
         // remaining pods delay its start in another member.
         Optional<Document> copy = managedObjects.find(key);
-        Optional<WorkloadReport> report =
-                copy.filter(live -> !ClaimRetention.isStopped(live))
-                        .map(live ->
-                                WorkloadReport.of(
-                                        key,
-                                        live,
-                                        requestsOf(running),
-                                        running.size(),
-                                        unschedulable(owned)))
-                        .or(() ->
-                                isPlaced && !running.isEmpty()
-                                        ? Optional.of(
-                                                WorkloadReport.ofOrphanedPods(
-                                                        requestsOf(running), running.size()))
-                                        : Optional.empty());
-        workloads =
-                workloads.updated(
-                        key,
-                        report.map(found ->
-                                copy.map(live -> withPodFindings(found, key, live, owned))
-                                        .orElse(found)));
+        WorkloadReport report;
+        if (copy.isPresent() && !ClaimRetention.isStopped(copy.get())) {
+            report =
+                    WorkloadReport.of(
+                            key,
+                            copy.get(),
+                            requestsOf(running),
+                            running.size(),
+                            unschedulable(owned));
+        } else if (isPlaced && !running.isEmpty()) {
+            report = WorkloadReport.ofOrphanedPods(requestsOf(running), running.size());
+        } else {
+            workloads = workloads.without(key);
+            return;
+        }
+        if (copy.isPresent()) {
+            report = withPodFindings(report, key, copy.get(), owned);
+        }
+        workloads = workloads.with(key, report);
     }
 
     /**
@@ -307,21 +297,13 @@ final class MemberViewUpdater {
 
     private void updateService(ServiceRef service) {
         Map<ResourceType, Map<ResourceKey, Document>> related = new HashMap<>();
-        objectsByService
-                .get(service)
-                .forEach(key ->
-                        related.computeIfAbsent(key.type(), _ -> new HashMap<>())
-                                .put(key, input.snapshot().find(key).orElseThrow()));
-        services =
-                services.updated(
-                        service,
-                        Optional.ofNullable(
-                                ServiceReports.of(
-                                                member,
-                                                new MemberSnapshot(related, true),
-                                                input.exports(),
-                                                input.gateway(),
-                                                federation)
-                                        .get(service)));
+        for (ResourceKey key : objectsByService.get(service)) {
+            related.computeIfAbsent(key.type(), _ -> new HashMap<>())
+                    .put(key, input.snapshot().find(key).orElseThrow());
+        }
+        var objects = new MemberSnapshot(related, true);
+        Map<ServiceRef, MemberService> reports =
+                ServiceReports.of(member, objects, input.exports(), input.gateway(), federation);
+        services = services.updated(service, Optional.ofNullable(reports.get(service)));
     }
 }

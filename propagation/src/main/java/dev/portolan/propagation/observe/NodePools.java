@@ -75,13 +75,10 @@ final class NodePools {
         labels.put(NodePool.NAME_FIELD, node.name());
         List<Taint> taints = new ArrayList<>();
         for (JsonNode taint : node.items("spec", "taints")) {
+            String key = taint.path("key").asText();
+            String value = taint.path("value").asText("");
             Taint.effectNamed(taint.path("effect").asText())
-                    .ifPresent(effect ->
-                            taints.add(
-                                    new Taint(
-                                            taint.path("key").asText(),
-                                            taint.path("value").asText(""),
-                                            effect)));
+                    .ifPresent(effect -> taints.add(new Taint(key, value, effect)));
         }
         taints.sort(Comparator.comparing(Taint::key).thenComparing(Taint::effect));
         return new Node(node, labels, taints);

@@ -81,10 +81,8 @@ final class PodRefusals {
         return Optional.ofNullable(events.get(workload.uid()))
                 .filter(event ->
                         pods.stream()
-                                .allMatch(pod ->
-                                        pod.text("metadata", "creationTimestamp")
-                                                        .compareTo(lastTimestamp(event))
-                                                <= 0))
+                                .map(pod -> pod.text("metadata", "creationTimestamp"))
+                                .allMatch(created -> created.compareTo(lastTimestamp(event)) <= 0))
                 .map(event ->
                         new WorkloadReport.Refused(pods.size(), movable, event.text("message")));
     }

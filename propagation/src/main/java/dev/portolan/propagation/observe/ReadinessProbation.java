@@ -71,10 +71,7 @@ final class ReadinessProbation {
             return Integer.MAX_VALUE;
         }
         return (int)
-                pods.stream()
-                        .filter(pod ->
-                                InventoryCollector.isReady(pod)
-                                        && !pod.has("metadata", "deletionTimestamp"))
+                InventoryCollector.serving(pods)
                         .filter(pod -> !staleReadinessKeys.contains(readinessKey(pod)))
                         .count();
     }

@@ -80,12 +80,10 @@ final class ServiceReports {
                             && !service.labels().containsKey(ManagedMetadata.DERIVED);
             if (propagated || exports.containsKey(ref) || localExports.containsKey(ref)) {
                 Optional<Document> localExport = Optional.ofNullable(localExports.get(ref));
+                var local = localExport.map(ExportSettings::of).orElse(ExportSettings.NONE);
                 ExportSettings settings =
                         exports.getOrDefault(ref, ExportSettings.NONE)
-                                .merge(
-                                        localExport
-                                                .map(ExportSettings::of)
-                                                .orElse(ExportSettings.NONE))
+                                .merge(local)
                                 .merge(ExportSettings.of(service));
                 reports.put(
                         ref,
@@ -224,10 +222,5 @@ final class ServiceReports {
             }
         }
         return ips;
-    }
-
-    static ResourceKey key(MemberService service) {
-        return MemberService.key(
-                service.namespace(), service.spec().service(), service.spec().cluster());
     }
 }

@@ -139,13 +139,7 @@ public record WorkloadReport(
      */
     WorkloadReport interpreted(
             WorkloadInterpreter interpreter, Document live, List<Document> pods) {
-        int readyPods =
-                (int)
-                        pods.stream()
-                                .filter(pod ->
-                                        InventoryCollector.isReady(pod)
-                                                && !pod.has("metadata", "deletionTimestamp"))
-                                .count();
+        int readyPods = (int) InventoryCollector.serving(pods).count();
         int wholeObject = readyPods > 0 && readyPods == pods.size() ? 1 : 0;
         int readyReplicas = 0;
         String error = "";

@@ -79,10 +79,7 @@ final class AffectedTemplates {
                         change.changedKeys(MemberView::problems),
                         change.changedKeys(MemberView::findings),
                         Sets.filter(
-                                change.objects(),
-                                key ->
-                                        !markOf(key, change.before())
-                                                .equals(markOf(key, change.after()))))
+                                change.objects(), key -> change.changes(view -> markOf(key, view))))
                 .flatMap(Set::stream)
                 .forEach(key -> addUsers(key, snapshot, keys));
         return keys;

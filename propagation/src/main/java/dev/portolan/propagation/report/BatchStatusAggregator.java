@@ -107,14 +107,10 @@ final class BatchStatusAggregator {
                         .toList();
         if (!states.isEmpty()) {
             boolean allSuspended = Collections.frequency(states, "True") == copies.size();
+            String reason = allSuspended ? "JobSuspended" : "JobResumed";
+            String message = allSuspended ? "Job suspended" : "Job resumed";
             putCondition(
-                    status,
-                    Condition.of(
-                            "Suspended",
-                            allSuspended,
-                            allSuspended ? "JobSuspended" : "JobResumed",
-                            allSuspended ? "Job suspended" : "Job resumed",
-                            input.now()));
+                    status, Condition.of("Suspended", allSuspended, reason, message, input.now()));
         }
     }
 
@@ -143,26 +139,18 @@ final class BatchStatusAggregator {
         for (Map.Entry<String, JobOutcome> result : results.entrySet()) {
             JobOutcome outcome = result.getValue();
             if (outcome.failed()) {
+                String message = result.getKey() + ": " + outcome.message();
                 putCondition(
                         status,
-                        Condition.of(
-                                JobOutcome.FAILED,
-                                true,
-                                outcome.reason(),
-                                result.getKey() + ": " + outcome.message(),
-                                now));
+                        Condition.of(JobOutcome.FAILED, true, outcome.reason(), message, now));
                 return;
             }
         }
         status.put("completionTime", now.toString());
+        String message = "completed in " + String.join(", ", results.keySet());
         putCondition(
                 status,
-                Condition.of(
-                        JobOutcome.COMPLETE,
-                        true,
-                        "CompletionsReached",
-                        "completed in " + String.join(", ", results.keySet()),
-                        now));
+                Condition.of(JobOutcome.COMPLETE, true, "CompletionsReached", message, now));
     }
 
     private static int sum(Collection<Document> copies, String field) {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.DriftRule;
 import dev.portolan.model.resource.Condition;
@@ -67,14 +66,10 @@ final class ControlConditions {
         boolean changesWait =
                 view.findings().values().stream()
                         .anyMatch(finding -> finding.kind() == ControlFinding.Kind.Suspended);
+        List<String> waiting = changesWait ? List.of("this member") : List.of();
         return member.condition(Placement.SUSPENDED)
                 .filter(_ -> !view.planned())
-                .or(() ->
-                        Optional.of(
-                                suspended(
-                                        "spec.suspend is set",
-                                        changesWait ? List.of("this member") : List.of(),
-                                        now)));
+                .or(() -> Optional.of(suspended("spec.suspend is set", waiting, now)));
     }
 
     /**
@@ -91,8 +86,7 @@ final class ControlConditions {
                 && !controls.awaitingStart().contains(workload)) {
             return Optional.empty();
         }
-        boolean isPlanned =
-                placement.spec().clusters().stream().allMatch(share -> isPlanned(share.cluster()));
+        boolean isPlanned = placement.members().stream().allMatch(this::isPlanned);
         List<Condition> after =
                 Stream.of(
                                 suspension(placement, workload),
@@ -128,20 +122,13 @@ final class ControlConditions {
 
     private Optional<Condition> suspension(Placement placement, ResourceKey workload) {
         List<String> causes = new ArrayList<>();
-        controls.suspendedBy(workload)
-                .ifPresentOrElse(
-                        source -> causes.add("suspended by " + source),
-                        () ->
-                                placement
-                                        .objects(workload)
-                                        .forEach(key ->
-                                                controls.suspendedBy(key)
-                                                        .ifPresent(source ->
-                                                                causes.add(
-                                                                        key
-                                                                                + " is suspended by"
-                                                                                + " "
-                                                                                + source))));
+        controls.suspendedBy(workload).ifPresent(source -> causes.add("suspended by " + source));
+        if (causes.isEmpty()) {
+            for (ResourceKey key : placement.objects(workload).toList()) {
+                controls.suspendedBy(key)
+                        .ifPresent(source -> causes.add(key + " is suspended by " + source));
+            }
+        }
         membersOf(placement)
                 .filter(controls.suspendedMembers()::contains)
                 .forEach(member -> causes.add("member " + member + " is suspended"));
@@ -162,50 +149,33 @@ final class ControlConditions {
     }
 
     private static Condition suspended(String cause, List<String> waitingMembers, Instant now) {
-        return waitingMembers.isEmpty()
-                ? Condition.of(
-                        Placement.SUSPENDED,
-                        true,
-                        "NoChanges",
-                        cause + "; no changes are waiting",
-                        now)
-                : Condition.of(
-                        Placement.SUSPENDED,
-                        true,
-                        "ChangesWaiting",
-                        cause + "; changes are waiting for " + String.join(", ", waitingMembers),
-                        now);
+        if (waitingMembers.isEmpty()) {
+            String message = cause + "; no changes are waiting";
+            return Condition.of(Placement.SUSPENDED, true, "NoChanges", message, now);
+        }
+        String message = cause + "; changes are waiting for " + String.join(", ", waitingMembers);
+        return Condition.of(Placement.SUSPENDED, true, "ChangesWaiting", message, now);
     }
 
     private Optional<Condition> drift(Placement placement, ResourceKey workload) {
         if (controls.drift(workload).mode() != DriftRule.Mode.Report) {
             return Optional.empty();
         }
-        String drift =
-                membersOf(placement)
-                        .flatMap(member ->
-                                placement
-                                        .objects(workload)
-                                        .flatMap(key ->
-                                                finding(member, key, ControlFinding.Kind.Drifted)
-                                                        .stream()
-                                                        .map(paths ->
-                                                                "%s: %s %s at %s"
-                                                                        .formatted(
-                                                                                member,
-                                                                                key.type(),
-                                                                                key.name(),
-                                                                                paths))))
-                        .collect(Collectors.joining("; "));
-        return Optional.of(
-                drift.isEmpty()
-                        ? Condition.of(
-                                Placement.DRIFTED,
-                                false,
-                                "NoDrift",
-                                "no copy was changed in its member",
-                                now)
-                        : Condition.of(Placement.DRIFTED, true, "ChangedInMember", drift, now));
+        List<String> changes = new ArrayList<>();
+        for (ClusterName member : membersOf(placement).toList()) {
+            for (ResourceKey key : placement.objects(workload).toList()) {
+                finding(member, key, ControlFinding.Kind.Drifted)
+                        .map(paths ->
+                                member + ": " + key.type() + " " + key.name() + " at " + paths)
+                        .ifPresent(changes::add);
+            }
+        }
+        String drift = String.join("; ", changes);
+        if (drift.isEmpty()) {
+            String message = "no copy was changed in its member";
+            return Optional.of(Condition.of(Placement.DRIFTED, false, "NoDrift", message, now));
+        }
+        return Optional.of(Condition.of(Placement.DRIFTED, true, "ChangedInMember", drift, now));
     }
 
     private Optional<Condition> keep(Placement placement, ResourceKey workload) {
@@ -221,20 +191,14 @@ final class ControlConditions {
                         .filter(member -> !isMarked(member, placement, workload))
                         .map(ClusterName::value)
                         .collect(Collectors.joining(", "));
+        if (unmarked.isEmpty()) {
+            String message = "the copies stay if the template or the policy is deleted";
+            return Optional.of(
+                    Condition.of(Placement.KEPT_ON_DELETE, true, "Marked", message, now));
+        }
+        String message = "the copies are not yet marked in: " + unmarked;
         return Optional.of(
-                unmarked.isEmpty()
-                        ? Condition.of(
-                                Placement.KEPT_ON_DELETE,
-                                true,
-                                "Marked",
-                                "the copies stay if the template or the policy is deleted",
-                                now)
-                        : Condition.of(
-                                Placement.KEPT_ON_DELETE,
-                                false,
-                                "NotMarked",
-                                "the copies are not yet marked in: " + unmarked,
-                                now));
+                Condition.of(Placement.KEPT_ON_DELETE, false, "NotMarked", message, now));
     }
 
     private boolean isMarked(ClusterName member, Placement placement, ResourceKey workload) {
@@ -260,7 +224,7 @@ final class ControlConditions {
     /** Returns the members that have, or should have, a copy. */
     private static Stream<ClusterName> membersOf(Placement placement) {
         return Stream.concat(
-                        placement.spec().clusters().stream().map(ClusterReplicas::cluster),
+                        placement.members().stream(),
                         placement.status().clusters().stream()
                                 .map(Placement.ClusterStatus::cluster))
                 .distinct()

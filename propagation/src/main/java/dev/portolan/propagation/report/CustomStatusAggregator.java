@@ -75,37 +75,30 @@ final class CustomStatusAggregator {
 
     private static ObjectNode commonFields(Collection<JsonNode> objects) {
         ObjectNode common = Json.mapper().createObjectNode();
-        objects.stream()
-                .findFirst()
-                .ifPresent(first ->
-                        first.properties()
-                                .forEach(field -> {
-                                    List<JsonNode> values =
-                                            objects.stream()
-                                                    .map(object -> object.path(field.getKey()))
-                                                    .toList();
-                                    if (values.stream().allMatch(field.getValue()::equals)) {
-                                        common.set(field.getKey(), field.getValue().deepCopy());
-                                    } else if (values.stream().allMatch(JsonNode::isObject)) {
-                                        common.set(field.getKey(), commonFields(values));
-                                    }
-                                }));
+        JsonNode first = objects.stream().findFirst().orElse(MissingNode.getInstance());
+        for (Map.Entry<String, JsonNode> field : first.properties()) {
+            List<JsonNode> values =
+                    objects.stream().map(object -> object.path(field.getKey())).toList();
+            if (values.stream().allMatch(field.getValue()::equals)) {
+                common.set(field.getKey(), field.getValue().deepCopy());
+            } else if (values.stream().allMatch(JsonNode::isObject)) {
+                common.set(field.getKey(), commonFields(values));
+            }
+        }
         return common;
     }
 
     private static void putConditions(
             StatusAggregationInput input, ObjectNode status, Map<ClusterName, JsonNode> statuses) {
         Map<String, Map<ClusterName, ObjectNode>> byType = new LinkedHashMap<>();
-        statuses.forEach((member, reported) ->
-                reported.path(CONDITIONS)
-                        .forEach(entry -> {
-                            if (entry instanceof ObjectNode condition && condition.has("type")) {
-                                byType.computeIfAbsent(
-                                                condition.path("type").asText(),
-                                                _ -> new TreeMap<>())
-                                        .put(member, condition);
-                            }
-                        }));
+        statuses.forEach((member, reported) -> {
+            for (JsonNode entry : reported.path(CONDITIONS)) {
+                if (entry instanceof ObjectNode condition && condition.has("type")) {
+                    byType.computeIfAbsent(condition.path("type").asText(), _ -> new TreeMap<>())
+                            .put(member, condition);
+                }
+            }
+        });
         if (byType.isEmpty()) {
             return;
         }
@@ -145,13 +138,10 @@ final class CustomStatusAggregator {
         String normal = ABNORMAL_TRUE.contains(type) ? "False" : "True";
         for (Map.Entry<ClusterName, ObjectNode> report : reports.entrySet()) {
             if (!report.getValue().path("status").asText().equals(normal)) {
+                String message = report.getValue().path("message").asText();
                 return report.getValue()
                         .deepCopy()
-                        .put(
-                                "message",
-                                report.getKey()
-                                        + ": "
-                                        + report.getValue().path("message").asText());
+                        .put("message", report.getKey() + ": " + message);
             }
         }
         ObjectNode condition = reports.values().iterator().next().deepCopy();

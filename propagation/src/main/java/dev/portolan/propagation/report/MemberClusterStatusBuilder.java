@@ -42,14 +42,14 @@ final class MemberClusterStatusBuilder {
         MemberCluster member = MemberCluster.read(stored);
         MemberHealth health = view.health();
         List<Condition> conditions = new ArrayList<>(member.status().conditions());
-        setCondition(
-                conditions,
+        var ready =
                 Condition.of(
                         MemberCluster.READY,
                         view.isReady(),
                         health.reason(),
                         health.message(),
-                        now));
+                        now);
+        setCondition(conditions, ready);
         setCondition(conditions, health.agent().condition(now));
         servingRule
                 .condition(member, health)

@@ -70,12 +70,11 @@ final class MemberServiceDiff {
         if (reported.equals(before)) {
             return Optional.empty();
         }
-        Document content =
+        Document base =
                 before.isEmpty()
-                        ? toDocument(key, service, now)
-                        : stored.orElseThrow()
-                                .content()
-                                .edit(root -> root.set("spec", Json.tree(service.spec())));
+                        ? SystemObjects.create(API_VERSION, MemberService.KIND, key, now)
+                        : stored.orElseThrow().content();
+        Document content = base.edit(root -> root.set("spec", Json.tree(service.spec())));
         return Optional.of(new Change(Write.createOrUpdate(key, content, stored), reported));
     }
 
@@ -115,10 +114,5 @@ final class MemberServiceDiff {
                         ? Optional.empty()
                         : wasServing ? before.get().spec().servingSince() : Optional.of(now);
         return new MemberService(reported.namespace(), reported.spec().withServingSince(since));
-    }
-
-    private static Document toDocument(ResourceKey key, MemberService service, Instant now) {
-        return SystemObjects.create(API_VERSION, MemberService.KIND, key, now)
-                .edit(root -> root.set("spec", Json.tree(service.spec())));
     }
 }

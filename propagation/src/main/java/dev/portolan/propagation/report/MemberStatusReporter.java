@@ -1,6 +1,5 @@
 package dev.portolan.propagation.report;
 
-import dev.portolan.model.resource.ResourceType;
 import com.google.common.collect.Maps;
 
 import dev.portolan.controller.ReconcileResult;
@@ -12,14 +11,17 @@ import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceRanges;
 import dev.portolan.model.resource.ResourceStore.Subscription;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
+import dev.portolan.propagation.desired.FederationChange;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.desired.FederationSnapshot.Member;
 import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberView;
+import dev.portolan.propagation.observe.ViewChange;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,32 +61,36 @@ public final class MemberStatusReporter implements Reconciler<ClusterName> {
 
     @Override
     public List<Subscription> subscribe(Consumer<ClusterName> enqueue) {
-        // The condition Serving of a member that is not Ready depends on all others.
-        Runnable enqueueUnready =
-                () ->
-                        leader.views().all().values().stream()
-                                .filter(view -> !view.isReady())
-                                .map(MemberView::member)
-                                .forEach(enqueue);
+
         return List.of(
-                leader.feed()
-                        .subscribe(change -> {
-                            change.members().forEach(enqueue);
-                            PersistentMap.changedKeys(
-                                            change.before().intents().byMember().sets(),
-                                            change.after().intents().byMember().sets()).stream().filter(member -> !placedTypes(change.before(), member).equals(placedTypes(change.after(), member))).forEach(enqueue);
-                            if (!change.members().isEmpty()) {
-                                enqueueUnready.run();
-                            }
-                        }),
-                leader.views()
-                        .subscribe(change -> {
-                            enqueue.accept(change.member());
-                            if (change.changes(MemberView::health)
-                                    || change.changes(MemberView::agentReport)) {
-                                enqueueUnready.run();
-                            }
-                        }));
+                leader.feed().subscribe(change -> onFederationChanged(change, enqueue)),
+                leader.views().subscribe(change -> onViewChanged(change, enqueue)));
+    }
+
+    private void onFederationChanged(FederationChange change, Consumer<ClusterName> enqueue) {
+        change.members().forEach(enqueue);
+        var before = change.before().intents().byMember().sets();
+        var after = change.after().intents().byMember().sets();
+        for (ClusterName member : PersistentMap.changedKeys(before, after)) {
+            if (change.changes(snapshot -> placedTypes(snapshot, member))) {
+                enqueue.accept(member);
+            }
+        }
+        if (!change.members().isEmpty()) {
+            enqueueUnready(enqueue);
+        }
+    }
+
+    private void onViewChanged(ViewChange change, Consumer<ClusterName> enqueue) {
+        enqueue.accept(change.member());
+        if (change.changes(MemberView::health) || change.changes(MemberView::agentReport)) {
+            enqueueUnready(enqueue);
+        }
+    }
+
+    /** The condition Serving of a member that is not Ready depends on all others. */
+    private void enqueueUnready(Consumer<ClusterName> enqueue) {
+        Maps.filterValues(leader.views().all(), view -> !view.isReady()).keySet().forEach(enqueue);
     }
 
     @Override
@@ -145,9 +151,13 @@ public final class MemberStatusReporter implements Reconciler<ClusterName> {
                 member.object().content(),
                 Objects.requireNonNull(views.get(name)),
                 servingRule,
-                placedTypes(snapshot, name), now); }
+                placedTypes(snapshot, name),
+                now);
+    }
 
-private static Set<ResourceType> placedTypes(FederationSnapshot snapshot, ClusterName member) { return Set.copyOf(ResourceRanges.types(snapshot.intents().byMember().get(member))); }
+    private static Set<ResourceType> placedTypes(FederationSnapshot snapshot, ClusterName member) {
+        return Set.copyOf(ResourceRanges.types(snapshot.intents().byMember().get(member)));
+    }
 
     /**
      * Returns false after a conflict. A status that is too large must not stop those of the

@@ -35,36 +35,38 @@ import java.util.stream.Stream;
  * assigns each member a share of a workload's replicas. Pure.
  */
 final class PlacementStatusBuilder {
-    private PlacementStatusBuilder() {}
+    private final Placement placement;
+
+    /** The key of the placed object. */
+    private final ResourceKey workload;
+
+    private final Map<ClusterName, MemberView> views;
+    private final Instant now;
+
+    PlacementStatusBuilder(
+            Placement placement,
+            ResourceKey workload,
+            Map<ClusterName, MemberView> views,
+            Instant now) {
+        this.placement = placement;
+        this.workload = workload;
+        this.views = views;
+        this.now = now;
+    }
 
     /**
      * Returns the Placement with its new status, or empty if the status is unchanged.
      *
-     * @param workload the key of the placed object
      * @param upToDate for each member, whether it has the current manifest of the placed object
      */
-    static Optional<Document> next(
-            Document stored,
-            Placement placement,
-            ResourceKey workload,
-            Map<ClusterName, MemberView> views,
-            Map<ClusterName, Boolean> upToDate,
-            Instant now) {
-        List<Placement.ClusterStatus> clusters = clusterStatuses(placement, workload, views, now);
+    Optional<Document> next(Document stored, Map<ClusterName, Boolean> upToDate) {
+        List<Placement.ClusterStatus> clusters = clusterStatuses();
         List<Condition> conditions = placement.status().conditions();
         conditions =
-                overrideFailure(placement, workload, views, now)
-                        .orElseGet(() -> appliedCondition(placement, clusters, upToDate, now))
+                overrideFailure()
+                        .orElseGet(() -> appliedCondition(clusters, upToDate))
                         .mergeInto(conditions);
-        conditions =
-                healthyCondition(
-                                placement,
-                                workload,
-                                views,
-                                desiredReplicas(placement, workload, views, upToDate),
-                                clusters,
-                                now)
-                        .mergeInto(conditions);
+        conditions = healthyCondition(desiredReplicas(upToDate), clusters).mergeInto(conditions);
         boolean unchanged =
                 clusters.equals(placement.status().clusters())
                         && Set.copyOf(conditions)
@@ -84,13 +86,8 @@ final class PlacementStatusBuilder {
      * Returns a status for each member that is assigned, still has the workload, or recently
      * refused to create its pods.
      */
-    private static List<Placement.ClusterStatus> clusterStatuses(
-            Placement placement,
-            ResourceKey workload,
-            Map<ClusterName, MemberView> views,
-            Instant now) {
-        Set<ClusterName> names = new TreeSet<>();
-        placement.spec().clusters().forEach(share -> names.add(share.cluster()));
+    private List<Placement.ClusterStatus> clusterStatuses() {
+        Set<ClusterName> names = new TreeSet<>(placement.members());
         views.forEach((name, view) -> {
             if (view.workloads().containsKey(workload)) {
                 names.add(name);
@@ -121,7 +118,7 @@ final class PlacementStatusBuilder {
                                 Optional.ofNullable(view.workloads().get(workload)),
                                 share,
                                 now);
-                clusters.add(observedStatus(placement, workload, view, refusal));
+                clusters.add(observedStatus(view, refusal));
             }
         }
         return clusters;
@@ -142,11 +139,7 @@ final class PlacementStatusBuilder {
                         "the member has not been observed yet");
     }
 
-    private static Placement.ClusterStatus observedStatus(
-            Placement placement,
-            ResourceKey workload,
-            MemberView view,
-            Optional<PodRefusal> refusal) {
+    private Placement.ClusterStatus observedStatus(MemberView view, Optional<PodRefusal> refusal) {
         WorkloadReport report = view.workloads().get(workload);
 
         Optional<WorkloadReport.UnschedulablePods> unschedulable =
@@ -158,13 +151,13 @@ final class PlacementStatusBuilder {
                 report == null
                         ? ResourceVector.ZERO
                         : report.podRequests().atMost(PodRequest.MAX_AMOUNT),
-                message(placement, workload, view),
+                message(view),
                 unschedulable.map(WorkloadReport.UnschedulablePods::pods).orElse(0),
                 unschedulable.map(WorkloadReport.UnschedulablePods::since),
                 refusal);
     }
 
-    private static String message(Placement placement, ResourceKey workload, MemberView view) {
+    private String message(MemberView view) {
         if (!view.isReady()) {
             return "the member is not Ready: " + view.health().reason();
         }
@@ -199,53 +192,32 @@ final class PlacementStatusBuilder {
     }
 
     /** Returns the condition {@code Applied} if an override of the object or a dependency fails. */
-    private static Optional<Condition> overrideFailure(
-            Placement placement,
-            ResourceKey workload,
-            Map<ClusterName, MemberView> views,
-            Instant now) {
+    private Optional<Condition> overrideFailure() {
         List<String> failures = new ArrayList<>();
         for (ClusterReplicas share : placement.spec().clusters()) {
             MemberView view = views.get(share.cluster());
             if (view != null && !view.problems().isEmpty()) {
-                Stream.concat(
-                                Stream.of(workload),
-                                placement.spec().dependencies().stream()
-                                        .map(dependency -> dependency.key(placement.namespace())))
-                        .filter(key ->
-                                OverrideFailure.isCauseOf(view.problems().getOrDefault(key, "")))
-                        .forEach(key ->
-                                failures.add(
-                                        key.type()
-                                                + " "
-                                                + key.name()
-                                                + ": "
-                                                + view.problems().get(key)));
+                for (ResourceKey key : placement.objects(workload).toList()) {
+                    String problem = view.problems().getOrDefault(key, "");
+                    if (OverrideFailure.isCauseOf(problem)) {
+                        failures.add(key.type() + " " + key.name() + ": " + problem);
+                    }
+                }
             }
         }
-        return failures.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        Condition.of(
-                                Placement.APPLIED,
-                                false,
-                                OverrideFailure.REASON,
-                                MessageText.abbreviate(String.join("; ", failures)),
-                                now));
+        if (failures.isEmpty()) {
+            return Optional.empty();
+        }
+        String message = MessageText.abbreviate(String.join("; ", failures));
+        return Optional.of(
+                Condition.of(Placement.APPLIED, false, OverrideFailure.REASON, message, now));
     }
 
-    private static Condition appliedCondition(
-            Placement placement,
-            List<Placement.ClusterStatus> clusters,
-            Map<ClusterName, Boolean> upToDate,
-            Instant now) {
+    private Condition appliedCondition(
+            List<Placement.ClusterStatus> clusters, Map<ClusterName, Boolean> upToDate) {
         if (placement.spec().clusters().isEmpty()) {
-            return Condition.of(
-                    Placement.APPLIED,
-                    false,
-                    "Unplaced",
-                    "the object is not placed on any cluster",
-                    now);
+            String message = "the object is not placed on any cluster";
+            return Condition.of(Placement.APPLIED, false, "Unplaced", message, now);
         }
         List<String> missing = new ArrayList<>();
         for (ClusterReplicas share : placement.spec().clusters()) {
@@ -262,30 +234,19 @@ final class PlacementStatusBuilder {
                                 : share.cluster() + " (" + reason + ")");
             }
         }
-        return missing.isEmpty()
-                ? Condition.of(
-                        Placement.APPLIED,
-                        true,
-                        "Applied",
-                        "every cluster has the newest template",
-                        now)
-                : Condition.of(
-                        Placement.APPLIED,
-                        false,
-                        "NotApplied",
-                        "not yet applied to: " + String.join(", ", missing),
-                        now);
+        if (missing.isEmpty()) {
+            String message = "every cluster has the newest template";
+            return Condition.of(Placement.APPLIED, true, "Applied", message, now);
+        }
+        String message = "not yet applied to: " + String.join(", ", missing);
+        return Condition.of(Placement.APPLIED, false, "NotApplied", message, now);
     }
 
     /**
      * Returns the sum of the assigned or autoscaled replicas of all members, plus the unplaced
      * replicas.
      */
-    private static int desiredReplicas(
-            Placement placement,
-            ResourceKey workload,
-            Map<ClusterName, MemberView> views,
-            Map<ClusterName, Boolean> upToDate) {
+    private int desiredReplicas(Map<ClusterName, Boolean> upToDate) {
         int unplaced = placement.spec().replicas();
         int desired = 0;
         for (ClusterReplicas share : placement.spec().clusters()) {
@@ -299,13 +260,7 @@ final class PlacementStatusBuilder {
         return desired + Math.max(0, unplaced);
     }
 
-    private static Condition healthyCondition(
-            Placement placement,
-            ResourceKey workload,
-            Map<ClusterName, MemberView> views,
-            int desired,
-            List<Placement.ClusterStatus> clusters,
-            Instant now) {
+    private Condition healthyCondition(int desired, List<Placement.ClusterStatus> clusters) {
         boolean isCustomWorkload =
                 workload.type().group().contains(".") && placement.spec().request().pods() > 0;
         if (!DesiredObject.isWorkload(workload.type()) && !isCustomWorkload) {

@@ -3,11 +3,13 @@ package dev.portolan.propagation.report;
 import static dev.portolan.propagation.report.StatusFields.putCondition;
 import static dev.portolan.propagation.report.StatusFields.putCount;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.propagation.observe.WorkloadReport;
 
@@ -52,34 +54,13 @@ final class RolloutStatusAggregator {
         if (complete || countsShowProgress || stalled.isPresent()) {
             rollout.advanceObservedGeneration(status);
         }
-        putCondition(
-                status,
-                Condition.of(
-                        "Available",
-                        available >= expected,
-                        available >= expected
-                                ? "MinimumReplicasAvailable"
-                                : "MinimumReplicasUnavailable",
-                        available
-                                + " of "
-                                + expected
-                                + " replicas are available across the federation",
-                        input.now()));
+        putCondition(status, rollout.availableCondition(available, expected));
         putCondition(
                 status,
                 input.staged()
                         .map(staged -> staged.progressing(input))
                         .or(() -> stalled)
-                        .orElseGet(() ->
-                                Condition.of(
-                                        "Progressing",
-                                        true,
-                                        complete ? "NewReplicaSetAvailable" : "ReplicaSetUpdated",
-                                        complete
-                                                ? "every member runs the newest template"
-                                                : "the rollout is still in progress in some"
-                                                        + " members",
-                                        input.now())));
+                        .orElseGet(() -> rollout.progressingCondition(complete)));
     }
 
     static void aggregateStatefulSet(StatusAggregationInput input, ObjectNode status) {
@@ -91,19 +72,14 @@ final class RolloutStatusAggregator {
                 input.template().at("spec", "updateStrategy", "rollingUpdate", "partition").asInt();
         boolean onDelete =
                 input.template().text("spec", "updateStrategy", "type").equals("OnDelete");
+        boolean isUpdated =
+                onDelete
+                        || rollout.reports.stream()
+                                .allMatch(
+                                        report -> report.updated() >= report.desired() - partition);
         boolean complete =
-                rollout.sum(WorkloadReport::ready) >= rollout.expectedReplicas()
-                        && (onDelete
-                                || rollout.reports.stream()
-                                        .allMatch(report ->
-                                                report.updated() >= report.desired() - partition));
-        rollout.withdrawObservedGeneration(
-                status,
-                rollout.isObservedByAllMembers()
-                        && (onDelete
-                                || rollout.reports.stream()
-                                        .allMatch(report ->
-                                                report.updated() >= report.desired() - partition)));
+                isUpdated && rollout.sum(WorkloadReport::ready) >= rollout.expectedReplicas();
+        rollout.withdrawObservedGeneration(status, rollout.isObservedByAllMembers() && isUpdated);
         // Revision hashes differ between members, so only observedGeneration can show kubectl that
         // an update is in progress.
         if (complete) {
@@ -196,23 +172,35 @@ final class RolloutStatusAggregator {
         return expected + Math.max(0, unplaced);
     }
 
+    private Condition availableCondition(int available, int expected) {
+        boolean isMet = available >= expected;
+        String reason = isMet ? "MinimumReplicasAvailable" : "MinimumReplicasUnavailable";
+        String message =
+                available + " of " + expected + " replicas are available across the federation";
+        return Condition.of("Available", isMet, reason, message, input.now());
+    }
+
+    private Condition progressingCondition(boolean complete) {
+        String reason = complete ? "NewReplicaSetAvailable" : "ReplicaSetUpdated";
+        String message =
+                complete
+                        ? "every member runs the newest template"
+                        : "the rollout is still in progress in some members";
+        return Condition.of("Progressing", true, reason, message, input.now());
+    }
+
     private Optional<Condition> stalledCondition() {
-        return input.placedCopies().entrySet().stream()
-                .flatMap(copy ->
-                        StatusFields.findCondition(copy.getValue(), "Progressing")
-                                .filter(condition ->
-                                        condition.path("reason").asText().equals(DEADLINE_EXCEEDED))
-                                .map(condition ->
-                                        Condition.of(
-                                                "Progressing",
-                                                false,
-                                                DEADLINE_EXCEEDED,
-                                                copy.getKey()
-                                                        + ": "
-                                                        + condition.path("message").asText(),
-                                                input.now()))
-                                .stream())
-                .findFirst();
+        for (Map.Entry<ClusterName, Document> copy : input.placedCopies().entrySet()) {
+            JsonNode found =
+                    StatusFields.findCondition(copy.getValue(), "Progressing").orElse(null);
+            if (found != null && found.path("reason").asText().equals(DEADLINE_EXCEEDED)) {
+                String message = copy.getKey() + ": " + found.path("message").asText();
+                return Optional.of(
+                        Condition.of(
+                                "Progressing", false, DEADLINE_EXCEEDED, message, input.now()));
+            }
+        }
+        return Optional.empty();
     }
 
     private int sum(ToIntFunction<WorkloadReport> count) {

@@ -12,6 +12,7 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.SystemObjects;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.workload.ServiceRef;
+import dev.portolan.propagation.desired.FederationChange;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.imports.ExportConditions;
 import dev.portolan.propagation.imports.ImportSpec;
@@ -35,29 +36,20 @@ public record ServiceImportReporter(LeaderContext leader) implements Reconciler<
 
     @Override
     public List<Subscription> subscribe(Consumer<ResourceKey> enqueue) {
-        return List.of(
-                leader.feed()
-                        .subscribe(change -> {
-                            change.objects().stream()
-                                    .filter(key -> TYPES.contains(key.type()))
-                                    .forEach(enqueue);
-                            change.services()
-                                    .forEach(service ->
-                                            TYPES.forEach(
-                                                    type -> enqueue.accept(service.key(type))));
-                        }));
+        return List.of(leader.feed().subscribe(change -> onChanged(change, enqueue)));
+    }
+
+    private static void onChanged(FederationChange change, Consumer<ResourceKey> enqueue) {
+        change.objects().stream().filter(key -> TYPES.contains(key.type())).forEach(enqueue);
+        change.services().forEach(service -> TYPES.stream().map(service::key).forEach(enqueue));
     }
 
     @Override
     public ReconcileResult reconcile(ResourceKey key) {
-        return ReconcileResult.write(
-                leader
-                        .feed()
-                        .current()
-                        .filter(snapshot -> !leader.isOutdated(snapshot, key))
-                        .flatMap(snapshot -> plan(key, snapshot))
-                        .stream()
-                        .toList());
+        return leader.withSnapshot(snapshot ->
+                leader.isOutdated(snapshot, key)
+                        ? ReconcileResult.DONE
+                        : ReconcileResult.write(plan(key, snapshot).stream().toList()));
     }
 
     private Optional<Write> plan(ResourceKey key, FederationSnapshot snapshot) {
@@ -92,13 +84,9 @@ public record ServiceImportReporter(LeaderContext leader) implements Reconciler<
                 base.edit(root -> {
                     root.withObject("/metadata").remove(List.of("labels", "annotations"));
                     ImportSpec.fill(root, service, List.of());
+                    Instant since = base.createdAt().orElse(service.since());
                     var ready =
-                            Condition.of(
-                                    "Ready",
-                                    true,
-                                    "Ready",
-                                    "the service is exported",
-                                    base.createdAt().orElse(service.since()));
+                            Condition.of("Ready", true, "Ready", "the service is exported", since);
                     root.withObject("/status")
                             .put("endpointSliceObjects", "Absent")
                             .set("conditions", Json.array(List.of(ready)));

@@ -10,15 +10,18 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceRanges;
+import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceStore.Subscription;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.workload.ServiceRef;
+import dev.portolan.propagation.desired.FederationChange;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberView;
+import dev.portolan.propagation.observe.ViewChange;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,45 +68,37 @@ public final class ServiceReporter implements Reconciler<ResourceKey> {
     @Override
     public List<Subscription> subscribe(Consumer<ResourceKey> enqueue) {
         return List.of(
-                leader.feed()
-                        .subscribe(change -> {
-                            PersistentSet.changedElements(
-                                            change.before().staging().drainedServices(),
-                                            change.after().staging().drainedServices())
-                                    .forEach(enqueue);
-                            Set<ClusterName> joinedOrLeft =
-                                    PersistentSet.changedElements(
-                                            change.before().members().keySet(),
-                                            change.after().members().keySet());
-                            joinedOrLeft.forEach(member ->
-                                    keysOf(member, leader.views().view(member).services().keySet())
-                                            .forEach(enqueue));
-                            if (change.isFirst()
-                                    || !change.after()
-                                            .members()
-                                            .keySet()
-                                            .containsAll(joinedOrLeft)) {
-                                stored(change.after()).forEach(enqueue);
-                            }
-                        }),
-                leader.views()
-                        .subscribe(change -> {
-                            keysOf(change.member(), change.changedKeys(MemberView::services))
-                                    .forEach(enqueue);
-                            if (change.changes(MemberView::observed)) {
-                                leader
-                                        .store()
-                                        .list(
-                                                ResourceType.MEMBER_SERVICES,
-                                                Namespace.NONE,
-                                                ReadConsistency.LOCAL)
-                                        .items()
-                                        .stream()
-                                        .map(StoredObject::key)
-                                        .filter(key -> key.name().endsWith("." + change.member()))
-                                        .forEach(enqueue);
-                            }
-                        }));
+                leader.feed().subscribe(change -> onFederationChanged(change, enqueue)),
+                leader.views().subscribe(change -> onViewChanged(change, enqueue)));
+    }
+
+    private void onFederationChanged(FederationChange change, Consumer<ResourceKey> enqueue) {
+        PersistentSet.changedElements(
+                        change.before().staging().drainedServices(),
+                        change.after().staging().drainedServices())
+                .forEach(enqueue);
+        Set<ClusterName> joinedOrLeft =
+                PersistentSet.changedElements(
+                        change.before().members().keySet(), change.after().members().keySet());
+        joinedOrLeft.forEach(member ->
+                keysOf(member, leader.views().view(member).services().keySet()).forEach(enqueue));
+        if (change.isFirst() || !change.after().members().keySet().containsAll(joinedOrLeft)) {
+            stored(change.after()).forEach(enqueue);
+        }
+    }
+
+    private void onViewChanged(ViewChange change, Consumer<ResourceKey> enqueue) {
+        keysOf(change.member(), change.changedKeys(MemberView::services)).forEach(enqueue);
+        if (change.changes(MemberView::observed)) {
+            ResourceStore store = leader.store();
+            store
+                    .list(ResourceType.MEMBER_SERVICES, Namespace.NONE, ReadConsistency.LOCAL)
+                    .items()
+                    .stream()
+                    .map(StoredObject::key)
+                    .filter(key -> key.name().endsWith("." + change.member()))
+                    .forEach(enqueue);
+        }
     }
 
     private static List<ResourceKey> stored(FederationSnapshot snapshot) {
@@ -117,10 +112,7 @@ public final class ServiceReporter implements Reconciler<ResourceKey> {
 
     @Override
     public ReconcileResult reconcile(ResourceKey key) {
-        return leader.feed()
-                .current()
-                .map(snapshot -> reconcile(key, snapshot))
-                .orElse(ReconcileResult.DONE);
+        return leader.withSnapshot(snapshot -> reconcile(key, snapshot));
     }
 
     private ReconcileResult reconcile(ResourceKey key, FederationSnapshot snapshot) {

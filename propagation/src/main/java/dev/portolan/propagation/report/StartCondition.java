@@ -56,19 +56,12 @@ final class StartCondition {
             return condition(
                     true, "PrerequisitesReady", "the workloads that it waited for were ready", now);
         }
-        return StartAfter.findCycle(template.key(), this::firstWaitingPrerequisite)
-                .map(cycle ->
-                        condition(
-                                false,
-                                "DependencyCycle",
-                                "these wait for each other: " + cycle,
-                                now))
-                .orElseGet(() ->
-                        condition(
-                                false,
-                                "Waiting",
-                                "waits for " + String.join("; ", obstacles),
-                                now));
+        var cycle = StartAfter.findCycle(template.key(), this::firstWaitingPrerequisite);
+        if (cycle.isPresent()) {
+            return condition(
+                    false, "DependencyCycle", "these wait for each other: " + cycle.get(), now);
+        }
+        return condition(false, "Waiting", "waits for " + String.join("; ", obstacles), now);
     }
 
     /** Following one prerequisite keeps the search short. Other cycles show once it has started. */

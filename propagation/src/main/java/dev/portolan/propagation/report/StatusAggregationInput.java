@@ -33,14 +33,6 @@ record StatusAggregationInput(
         now = now.truncatedTo(ChronoUnit.SECONDS);
     }
 
-    StatusAggregationInput(
-            DesiredObject desired,
-            Map<ClusterName, MemberView> views,
-            boolean allUpToDate,
-            Instant now) {
-        this(desired, views, allUpToDate, now, Optional.empty());
-    }
-
     Document template() {
         return desired.template().content();
     }

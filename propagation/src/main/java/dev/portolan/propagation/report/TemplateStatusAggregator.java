@@ -129,13 +129,8 @@ final class TemplateStatusAggregator {
                 phases.equals(Set.of("Bound")) && copies.size() >= input.desired().shares().size();
         status.removeAll();
         if (bound) {
-            status.setAll(
-                    (ObjectNode)
-                            Collections.min(
-                                            copies,
-                                            Comparator.comparingLong(
-                                                    TemplateStatusAggregator::capacityBytes))
-                                    .at("status"));
+            var byCapacity = Comparator.comparingLong(TemplateStatusAggregator::capacityBytes);
+            status.setAll((ObjectNode) Collections.min(copies, byCapacity).at("status"));
         } else {
             status.put("phase", phases.contains("Lost") ? "Lost" : "Pending");
         }

@@ -89,8 +89,8 @@ final class TemplateStatusPlanner {
                                 (applied || (wasApplied && awaitsObservation(member)))
                                         && !snapshot.staging().isBehind(desired.key(), member));
         Optional<Document> next =
-                PlacementStatusBuilder.next(
-                        stored.content(), placement, desired.key(), views, onTarget, now);
+                new PlacementStatusBuilder(placement, desired.key(), views, now)
+                        .next(stored.content(), onTarget);
         return new ControlConditions(snapshot, views, now)
                 .next(next.orElse(stored.content()), placement, desired.template())
                 .or(() -> next)
@@ -113,15 +113,10 @@ final class TemplateStatusPlanner {
         }
         DesiredObject desired = placed.orElseGet(() -> new DesiredObject(template, 0, Map.of()));
         boolean allUpToDate = !upToDate.isEmpty() && !upToDate.containsValue(false);
-        return TemplateStatusAggregator.next(
-                        new StatusAggregationInput(
-                                desired,
-                                views,
-                                allUpToDate,
-                                now,
-                                snapshot.staging()
-                                        .workload(template.key())
-                                        .flatMap(StagedStatus::of)))
+        Optional<StagedStatus> staged =
+                snapshot.staging().workload(template.key()).flatMap(StagedStatus::of);
+        var input = new StatusAggregationInput(desired, views, allUpToDate, now, staged);
+        return TemplateStatusAggregator.next(input)
                 .map(changed -> update(desired.template(), changed));
     }
 

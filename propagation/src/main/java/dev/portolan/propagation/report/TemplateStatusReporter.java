@@ -41,10 +41,7 @@ public record TemplateStatusReporter(LeaderContext leader) implements Reconciler
 
     @Override
     public ReconcileResult reconcile(ResourceKey key) {
-        return leader.feed()
-                .current()
-                .map(snapshot -> reconcile(key, snapshot))
-                .orElse(ReconcileResult.DONE);
+        return leader.withSnapshot(snapshot -> reconcile(key, snapshot));
     }
 
     private ReconcileResult reconcile(ResourceKey key, FederationSnapshot snapshot) {

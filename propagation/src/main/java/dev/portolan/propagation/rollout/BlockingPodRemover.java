@@ -5,7 +5,6 @@ import dev.portolan.controller.Reconciler;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
-import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.ResourceStore.Subscription;
 import dev.portolan.model.resource.ResourceType;
@@ -14,6 +13,7 @@ import dev.portolan.propagation.apply.MemberWriteObserver;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberView;
+import dev.portolan.propagation.observe.ViewChange;
 import dev.portolan.propagation.observe.WorkloadReport;
 
 import org.slf4j.Logger;
@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Deletes the pods that {@link ForcedRollback} chooses for one StatefulSet in one member. */
 public final class BlockingPodRemover implements Reconciler<CopyKey> {
@@ -54,15 +55,13 @@ public final class BlockingPodRemover implements Reconciler<CopyKey> {
 
     @Override
     public List<Subscription> subscribe(Consumer<CopyKey> enqueue) {
-        return List.of(
-                leader.views()
-                        .subscribe(change ->
-                                change.objects().stream()
-                                        .filter(key ->
-                                                key.type().equals(ResourceType.STATEFUL_SETS))
-                                        .forEach(key ->
-                                                enqueue.accept(
-                                                        new CopyKey(change.member(), key)))));
+        return List.of(leader.views().subscribe(change -> statefulSetsIn(change).forEach(enqueue)));
+    }
+
+    private static Stream<CopyKey> statefulSetsIn(ViewChange change) {
+        return change.objects().stream()
+                .filter(key -> key.type().equals(ResourceType.STATEFUL_SETS))
+                .map(key -> new CopyKey(change.member(), key));
     }
 
     /**
@@ -103,11 +102,8 @@ public final class BlockingPodRemover implements Reconciler<CopyKey> {
                             deletion.podKey(),
                             () -> send(copy.member(), deletion)));
         } catch (MemberException e) {
-            leader.recordOnCopy(
-                    copy,
-                    Severity.Warning,
-                    "BlockingPodNotDeleted",
-                    "cannot delete " + pod + ": " + e.getMessage());
+            leader.warn(
+                    copy, "BlockingPodNotDeleted", "cannot delete " + pod + ": " + e.getMessage());
             return false;
         }
         LOG.info(
@@ -115,24 +111,17 @@ public final class BlockingPodRemover implements Reconciler<CopyKey> {
                 copy.member(),
                 deletion.podKey(),
                 CAUSE);
-        leader.recordOnCopy(
-                copy,
-                Severity.Warning,
-                "BlockingPodDeleted",
-                "deleted " + pod + ", because " + CAUSE);
+        leader.warn(copy, "BlockingPodDeleted", "deleted " + pod + ", because " + CAUSE);
         return true;
     }
 
     private ForcedRollback.Deletion send(ClusterName member, ForcedRollback.Deletion deletion) {
-        connections
-                .apply(member)
-                .delete(
-                        deletion.podKey(),
-                        term,
-                        live ->
-                                deletion.pod().stillBlocks(live)
-                                        ? Optional.empty()
-                                        : Optional.of("has been replaced or is ready"));
+        MemberConnection.WriteGuard guard =
+                live ->
+                        deletion.pod().stillBlocks(live)
+                                ? Optional.empty()
+                                : Optional.of("has been replaced or is ready");
+        connections.apply(member).delete(deletion.podKey(), term, guard);
         return deletion;
     }
 }

@@ -33,10 +33,10 @@ import java.util.stream.Stream;
 final class CopyInspector {
     private record Finding(Verdict verdict, String message) {}
 
-    private final FederationUid federation;
+    private final ManifestCache manifests;
 
     CopyInspector(FederationUid federation) {
-        this.federation = federation;
+        manifests = new ManifestCache(federation);
     }
 
     /** Returns an observation for each member that the workload is placed on. */
@@ -94,26 +94,19 @@ final class CopyInspector {
      */
     boolean isApplied(DesiredObject object, MemberCluster member, MemberView view) {
         Document copy = view.managedObjects().get(object.key());
-        return copy != null
-                && ManagedMetadata.contentDigest(copy)
-                        .equals(
-                                ManagedMetadata.contentDigest(
-                                        new ManifestCache(federation)
-                                                .render(
-                                                        object,
-                                                        member,
-                                                        ManagedMetadata.share(copy).orElse(0))));
+        if (copy == null) {
+            return false;
+        }
+        Document wanted = manifests.render(object, member, ManagedMetadata.share(copy).orElse(0));
+        return ManagedMetadata.contentDigest(copy).equals(ManagedMetadata.contentDigest(wanted));
     }
 
     /** Returns the member's manifest at its share; empty if an override fails. */
     Optional<Document> render(DesiredObject object, MemberCluster member) {
         try {
             return Optional.of(
-                    new ManifestCache(federation)
-                            .render(
-                                    object,
-                                    member,
-                                    object.shares().getOrDefault(member.name(), 0)));
+                    manifests.render(
+                            object, member, object.shares().getOrDefault(member.name(), 0)));
         } catch (OverrideFailure e) {
             return Optional.empty();
         }
@@ -262,13 +255,10 @@ final class CopyInspector {
         if (report.replicas() > report.desired()) {
             return Optional.of("old pods are still running" + cause);
         }
-        return report.available() < report.desired()
-                ? Optional.of(
-                        report.available()
-                                + " of "
-                                + report.desired()
-                                + " pods are available"
-                                + cause)
-                : Optional.empty();
+        if (report.available() < report.desired()) {
+            return Optional.of(
+                    report.available() + " of " + report.desired() + " pods are available" + cause);
+        }
+        return Optional.empty();
     }
 }

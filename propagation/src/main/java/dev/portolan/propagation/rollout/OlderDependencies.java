@@ -36,20 +36,15 @@ record OlderDependencies(CopyInspector inspector) {
                     && member.version() != status.targetVersion()
                     && pinned.overrides().hasRules()) {
                 List<Placement.Dependency> all = new ArrayList<>(version.get().dependencies());
-                references(pinned, member.cluster(), snapshot)
-                        .filter(key ->
-                                !lists(
-                                        workload.placement().spec().dependencies(),
-                                        key,
-                                        member.cluster()))
-                        .filter(key -> !lists(version.get().dependencies(), key, member.cluster()))
-                        .forEach(key ->
-                                all.add(
-                                        new Placement.Dependency(
-                                                "",
-                                                key.type().plural(),
-                                                key.name(),
-                                                List.of(member.cluster()))));
+                ClusterName name = member.cluster();
+                for (ResourceKey key : references(pinned, name, snapshot).toList()) {
+                    if (!lists(workload.placement().spec().dependencies(), key, name)
+                            && !lists(version.get().dependencies(), key, name)) {
+                        all.add(
+                                new Placement.Dependency(
+                                        "", key.type().plural(), key.name(), List.of(name)));
+                    }
+                }
                 completed = completed.withVersion(version.get().withDependencies(all));
             }
         }

@@ -11,6 +11,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceStore.Subscription;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.rollout.Rollout;
 import dev.portolan.model.rollout.RolloutSnapshot;
@@ -71,12 +72,7 @@ public final class RolloutController implements Reconciler<ResourceKey> {
     public List<Subscription> subscribe(Consumer<ResourceKey> enqueue) {
         return List.of(
                 leader.feed().subscribe(change -> onFederationChanged(change, enqueue)),
-                leader.views()
-                        .subscribe(change ->
-                                leader.feed()
-                                        .current()
-                                        .ifPresent(snapshot ->
-                                                onViewChanged(change, snapshot, enqueue))));
+                leader.views().subscribe(change -> onViewChanged(change, enqueue)));
     }
 
     private static void onFederationChanged(
@@ -96,8 +92,7 @@ public final class RolloutController implements Reconciler<ResourceKey> {
             }
             if (RolloutSnapshot.isKey(key)
                     || (key.type().equals(ResourceType.ROLLOUTS)
-                            && !versionsOf(key, change.before())
-                                    .equals(versionsOf(key, change.after())))) {
+                            && change.changes(snapshot -> versionsOf(key, snapshot)))) {
                 enqueue.accept(new ResourceKey(ResourceType.SECRETS, key.namespace(), ""));
             }
         }
@@ -112,8 +107,8 @@ public final class RolloutController implements Reconciler<ResourceKey> {
                 .map(object -> object.content().at("status", "versions"));
     }
 
-    private static void onViewChanged(
-            ViewChange change, FederationSnapshot snapshot, Consumer<ResourceKey> enqueue) {
+    private void onViewChanged(ViewChange change, Consumer<ResourceKey> enqueue) {
+        FederationSnapshot snapshot = leader.feed().current().orElse(FederationSnapshot.EMPTY);
         Staging staging = snapshot.staging();
         if (change.changes(
                 view ->
@@ -137,13 +132,10 @@ public final class RolloutController implements Reconciler<ResourceKey> {
             writer.sweep(key.namespace());
             return ReconcileResult.DONE;
         }
-        return leader.feed()
-                .current()
-                .map(snapshot ->
-                        key.type().equals(ResourceType.ROLLOUTS)
-                                ? deleteIfUnused(key, snapshot)
-                                : advance(key, snapshot))
-                .orElse(ReconcileResult.DONE);
+        return leader.withSnapshot(snapshot ->
+                key.type().equals(ResourceType.ROLLOUTS)
+                        ? deleteIfUnused(key, snapshot)
+                        : advance(key, snapshot));
     }
 
     private static ReconcileResult deleteIfUnused(ResourceKey key, FederationSnapshot snapshot) {
@@ -152,14 +144,10 @@ public final class RolloutController implements Reconciler<ResourceKey> {
                         .find(Rollout.placementKey(key))
                         .flatMap(placed -> snapshot.staging().workload(placed.workload()))
                         .isPresent();
-        return ReconcileResult.write(
-                snapshot
-                        .objects()
-                        .find(key)
-                        .filter(_ -> !isUsed)
-                        .<Write>map(rollout -> Write.delete(key, rollout.revision()))
-                        .stream()
-                        .toList());
+        StoredObject rollout = snapshot.objects().get(key);
+        return isUsed || rollout == null
+                ? ReconcileResult.DONE
+                : ReconcileResult.write(List.of(Write.delete(key, rollout.revision())));
     }
 
     private ReconcileResult advance(ResourceKey key, FederationSnapshot snapshot) {

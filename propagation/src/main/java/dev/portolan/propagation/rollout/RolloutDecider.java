@@ -264,15 +264,12 @@ final class RolloutDecider {
     }
 
     private MemberProgress rollBack(MemberProgress member) {
-        return member.version() == stable
-                ? member
-                : MemberProgress.pending(member.cluster(), stable)
-                        .enter(
-                                MemberProgress.State.RollingBack,
-                                member.state() == MemberProgress.State.Failed
-                                        ? member.message()
-                                        : "",
-                                input.now());
+        if (member.version() == stable) {
+            return member;
+        }
+        String failure = member.state() == MemberProgress.State.Failed ? member.message() : "";
+        return MemberProgress.pending(member.cluster(), stable)
+                .enter(MemberProgress.State.RollingBack, failure, input.now());
     }
 
     private void followRollback() {

@@ -60,16 +60,14 @@ record RolloutEvent(Severity severity, String reason, String message) {
         return switch (status.phase()) {
             case Progressing -> Optional.empty();
             case Complete -> Optional.of(normal("RolloutComplete", status.message()));
-            case RollingBack ->
-                    Optional.of(
-                            warning(
-                                    "RollingBack",
-                                    "all members return to version "
-                                            + stable
-                                            + (status.drained().isEmpty()
-                                                    ? ""
-                                                    : "; meanwhile clients avoid "
-                                                            + status.drained())));
+            case RollingBack -> {
+                String drain =
+                        status.drained().isEmpty()
+                                ? ""
+                                : "; meanwhile clients avoid " + status.drained();
+                yield Optional.of(
+                        warning("RollingBack", "all members return to version " + stable + drain));
+            }
             case RolledBack ->
                     Optional.of(normal("RolledBack", "all members run version " + stable));
             case Failed ->

@@ -173,28 +173,21 @@ final class RolloutReconciler {
                 workload.versions().values().stream()
                         .sorted(Comparator.comparingInt(known -> known.version().number()))
                         .toList();
-        return new Edit.Changed(
-                save(
-                        workload,
-                        VersionSnapshots.capture(
-                                status.targetVersion() + 1,
-                                written,
-                                earlier,
-                                dependencies(workload)),
-                        pass));
+        int number = status.targetVersion() + 1;
+        return new Edit.Changed(saveWritten(workload, number, earlier, pass));
     }
 
     /** Configuration that the target names, and that is created after it, completes the target. */
     private WorkloadVersion amendedTarget(StagedWorkload workload, Pass pass) {
         StoredVersion target = workload.target().orElseThrow();
-        return save(
-                workload,
-                VersionSnapshots.capture(
-                        target.version().number(),
-                        workload.written(),
-                        List.of(target),
-                        dependencies(workload)),
-                pass);
+        return saveWritten(workload, target.version().number(), List.of(target), pass);
+    }
+
+    private WorkloadVersion saveWritten(
+            StagedWorkload workload, int number, List<StoredVersion> earlier, Pass pass) {
+        VersionContent written = workload.written();
+        var version = VersionSnapshots.capture(number, written, earlier, dependencies(workload));
+        return save(workload, version, pass);
     }
 
     /** Follows the Placement's dependencies for as long as it describes the stable version. */

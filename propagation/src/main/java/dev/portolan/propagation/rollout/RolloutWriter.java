@@ -40,13 +40,8 @@ record RolloutWriter(ResourceStore store, ResourceStore limitedStore) {
                 .forEach((name, snapshot) -> {
                     ResourceKey key = RolloutSnapshot.key(namespace, name);
                     if (store.get(key, ReadConsistency.LOCAL).isEmpty()) {
-                        var _ =
-                                limitedStore.write(
-                                        Write.create(
-                                                key,
-                                                snapshot.writeTo(
-                                                        SystemObjects.create(
-                                                                "v1", "Secret", key, now))));
+                        Document secret = SystemObjects.create("v1", "Secret", key, now);
+                        var _ = limitedStore.write(Write.create(key, snapshot.writeTo(secret)));
                     }
                 });
     }

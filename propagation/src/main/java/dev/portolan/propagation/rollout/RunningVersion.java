@@ -95,27 +95,17 @@ final class RunningVersion {
     private Optional<Found> asOf(Revision revision) {
         lastChange = Revision.ZERO;
         Function<ResourceKey, Optional<StoredObject>> objects = key -> read(key, revision);
-        return objects.apply(workload.placement().key())
-                .map(object -> Placement.read(object.content()))
-                .flatMap(placement -> {
-                    var built =
-                            PersistentMap.copyOf(
-                                    new DesiredObjectFactory(objects)
-                                            .buildAll(
-                                                    List.of(
-                                                            PlacedWorkload.of(
-                                                                    placement, List.of()))));
-                    return built.find(workload.template().key())
-                            .map(desired ->
-                                    new Found(
-                                            VersionContent.of(
-                                                    desired,
-                                                    placement.spec().dependencies(),
-                                                    List.of(),
-                                                    built::find,
-                                                    objects),
-                                            placement.spec().dependencies()));
-                });
+        Optional<StoredObject> stored = objects.apply(workload.placement().key());
+        if (stored.isEmpty()) {
+            return Optional.empty();
+        }
+        var placed = PlacedWorkload.of(Placement.read(stored.get().content()), List.of());
+        List<Placement.Dependency> needed = placed.placement().spec().dependencies();
+        var built =
+                PersistentMap.copyOf(new DesiredObjectFactory(objects).buildAll(List.of(placed)));
+        return built.find(workload.template().key())
+                .map(desired -> VersionContent.of(desired, needed, List.of(), built::find, objects))
+                .map(content -> new Found(content, needed));
     }
 
     private Optional<StoredObject> read(ResourceKey key, Revision revision) {

@@ -104,15 +104,11 @@ public final class MembersRuntime implements AutoCloseable {
         connections = new MemberConnectionRegistry(store, clients, tunnels::proxyFor, options);
         identities = new ClusterIdentities(store);
         leadership.onChange(this::forgetEndedTerms);
-        connecting =
-                ControllerRuntime.start(
-                        ports.onEveryNode(),
-                        List.of(
-                                ofMembers(
-                                        "connections",
-                                        _ ->
-                                                new ConnectionReconciler(
-                                                        store, connections, deletions))));
+        Controller<ClusterName> connector =
+                ofMembers(
+                        "connections",
+                        _ -> new ConnectionReconciler(store, connections, deletions));
+        connecting = ControllerRuntime.start(ports.onEveryNode(), List.of(connector));
         controllers = ControllerRuntime.start(ports, leaderControllers(limitedStore, writes));
     }
 
@@ -144,11 +140,7 @@ public final class MembersRuntime implements AutoCloseable {
                         .withMaxBackoff(options.maxBackoff()),
                 ofMembers(
                                 "observation",
-                                term ->
-                                        new ObservationReconciler(
-                                                contextOf(term),
-                                                sessions.byMember,
-                                                sessions.cacheChanges))
+                                term -> new ObservationReconciler(contextOf(term), sessions))
                         .withBatchDelay(OBSERVATION_DELAY),
                 ofMembers(
                         "derived-objects",
@@ -182,19 +174,10 @@ public final class MembersRuntime implements AutoCloseable {
                                         sessions::verifiedConnection,
                                         writes)),
                 ofMembers("member-status", term -> new MemberStatusReporter(contextOf(term))),
-                Controller.of(
-                                "template-status",
-                                STORE_WRITERS,
-                                term -> new TemplateStatusReporter(contextOf(term)))
+                ofReports("template-status", TemplateStatusReporter::new)
                         .withBatchDelay(STATUS_DELAY),
-                Controller.of(
-                        "member-services",
-                        STORE_WRITERS,
-                        term -> new ServiceReporter(contextOf(term))),
-                Controller.of(
-                        "service-imports",
-                        STORE_WRITERS,
-                        term -> new ServiceImportReporter(contextOf(term))),
+                ofReports("member-services", ServiceReporter::new),
+                ofReports("service-imports", ServiceImportReporter::new),
                 Controller.of(
                         "rollouts",
                         Concurrency.PER_NAMESPACE,
@@ -214,6 +197,11 @@ public final class MembersRuntime implements AutoCloseable {
                         CopyKey::object,
                         reconcilers)
                 .partitionedBy(CopyKey::member);
+    }
+
+    private Controller<ResourceKey> ofReports(
+            String name, Function<LeaderContext, Reconciler<ResourceKey>> reporters) {
+        return Controller.of(name, STORE_WRITERS, reporters.compose(this::contextOf));
     }
 
     private synchronized LeaderContext contextOf(Term term) {

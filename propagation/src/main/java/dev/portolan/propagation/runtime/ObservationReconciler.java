@@ -1,12 +1,10 @@
 package dev.portolan.propagation.runtime;
 
-import dev.portolan.controller.Listeners;
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.collection.PersistentMap;
-import dev.portolan.model.control.EventSink;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore.Subscription;
 import dev.portolan.propagation.apply.CopyKey;
@@ -33,14 +31,8 @@ import java.util.function.Consumer;
 /**
  * Updates one member's view from its informer caches, and reports the pods that it has begun to
  * refuse.
- *
- * @param sessions a live view of the running sessions
- * @param cacheChanges announces each member whose caches have changed
  */
-record ObservationReconciler(
-        LeaderContext leader,
-        Map<ClusterName, MemberSession> sessions,
-        Listeners<ClusterName> cacheChanges)
+record ObservationReconciler(LeaderContext leader, MemberSessions sessions)
         implements Reconciler<ClusterName> {
     private static final Logger LOG = LoggerFactory.getLogger(ObservationReconciler.class);
     private static final Duration SYNC_POLL_INTERVAL = Duration.ofMillis(200);
@@ -48,29 +40,23 @@ record ObservationReconciler(
     @Override
     public List<Subscription> subscribe(Consumer<ClusterName> enqueue) {
         return List.of(
-                cacheChanges.add(enqueue),
+                sessions.cacheChanges.add(enqueue),
                 leader.feed().subscribe(change -> affectedBy(change).forEach(enqueue)));
     }
 
     private Collection<ClusterName> affectedBy(FederationChange change) {
         List<ResourceKey> reread =
                 change.desired().stream()
-                        .filter(key ->
-                                !fieldsOf(key, change.before())
-                                        .equals(fieldsOf(key, change.after())))
+                        .filter(key -> change.changes(snapshot -> fieldsOf(key, snapshot)))
                         .toList();
         if (change.isFirst()
-                || !change.before().services().exports().equals(change.after().services().exports())
-                || (!reread.isEmpty()
-                        && !change.before()
-                                .intents()
-                                .types()
-                                .equals(change.after().intents().types()))) {
-            return sessions.keySet();
+                || change.changes(snapshot -> snapshot.services().exports())
+                || (!reread.isEmpty() && change.changes(snapshot -> snapshot.intents().types()))) {
+            return sessions.byMember.keySet();
         }
         Set<ClusterName> members = new HashSet<>(change.members());
         if (!reread.isEmpty()) {
-            sessions.forEach((name, session) -> {
+            sessions.byMember.forEach((name, session) -> {
                 Map<ResourceKey, WorkloadReport> reports = leader.views().view(name).workloads();
                 if (reread.stream()
                         .anyMatch(key -> reports.containsKey(key) || session.observer().has(key))) {
@@ -89,7 +75,7 @@ record ObservationReconciler(
 
     @Override
     public ReconcileResult reconcile(ClusterName name) {
-        MemberSession session = sessions.get(name);
+        MemberSession session = sessions.byMember.get(name);
         FederationSnapshot snapshot = leader.feed().current().orElse(null);
         if (session == null || snapshot == null) {
             return ReconcileResult.DONE;
@@ -128,10 +114,6 @@ record ObservationReconciler(
                 copy.member(),
                 copy.object(),
                 message);
-        leader.recordOnCopy(
-                copy,
-                EventSink.Severity.Warning,
-                "PodsRefused",
-                copy.member() + " refuses its pods: " + message);
+        leader.warn(copy, "PodsRefused", copy.member() + " refuses its pods: " + message);
     }
 }

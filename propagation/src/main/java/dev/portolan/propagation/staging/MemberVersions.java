@@ -56,15 +56,12 @@ final class MemberVersions {
     }
 
     private void offer(ResourceKey user, Assignment assigned) {
-        configurationOf(assigned)
-                .forEach((key, part) ->
-                        configuration.merge(
-                                key,
-                                new Used(part, user),
-                                (first, second) ->
-                                        first.part().revision().isAfter(second.part().revision())
-                                                ? second
-                                                : first));
+        for (var entry : configurationOf(assigned).entrySet()) {
+            Used used = configuration.get(entry.getKey());
+            if (used == null || used.part().revision().isAfter(entry.getValue().revision())) {
+                configuration.put(entry.getKey(), new Used(entry.getValue(), user));
+            }
+        }
     }
 
     private Assignment holdBackIfAhead(ResourceKey user, Assignment assigned) {

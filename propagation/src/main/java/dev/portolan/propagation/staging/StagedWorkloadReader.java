@@ -132,20 +132,17 @@ final class StagedWorkloadReader {
     }
 
     private static Optional<Policy> decode(StoredObject object) {
-        return POLICIES.asMap()
-                .computeIfAbsent(
-                        object.content(),
-                        policy -> {
-                            try {
-                                return Optional.of(
-                                        new Policy(
-                                                PlacementPolicy.read(policy),
-                                                RolloutRule.read(policy)));
-                            } catch (DocumentException e) {
-                                logUnreadable(object, e);
-                                return Optional.empty();
-                            }
-                        });
+        return POLICIES.asMap().computeIfAbsent(object.content(), _ -> parse(object));
+    }
+
+    private static Optional<Policy> parse(StoredObject object) {
+        Document policy = object.content();
+        try {
+            return Optional.of(new Policy(PlacementPolicy.read(policy), RolloutRule.read(policy)));
+        } catch (DocumentException e) {
+            logUnreadable(object, e);
+            return Optional.empty();
+        }
     }
 
     private static void logUnreadable(StoredObject object, DocumentException cause) {

@@ -6,9 +6,10 @@ import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.service.MemberService;
 
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -51,17 +52,13 @@ public final class Staging {
     }
 
     private static Set<ResourceKey> drainedBy(Optional<StagedWorkload> staged) {
-        return staged.stream()
-                .flatMap(workload ->
-                        workload.drainedMembers().stream()
-                                .flatMap(member ->
-                                        workload.services()
-                                                .map(service ->
-                                                        MemberService.key(
-                                                                service.namespace(),
-                                                                service.name(),
-                                                                member))))
-                .collect(Collectors.toSet());
+        Set<ResourceKey> reports = new HashSet<>();
+        for (ClusterName member : staged.map(StagedWorkload::drainedMembers).orElse(List.of())) {
+            for (ResourceKey service : staged.orElseThrow().services().toList()) {
+                reports.add(MemberService.key(service.namespace(), service.name(), member));
+            }
+        }
+        return reports;
     }
 
     /** Returns the staged templates that are an object, or have it in a version. */

@@ -115,15 +115,12 @@ public final class StagingIndex {
             }
             regrouped.addAll(connected);
         }
-        failed.forEach(key ->
-                input.unstaged()
-                        .find(key)
-                        .ifPresent(desired ->
-                                pinned.put(
-                                        key,
-                                        desired.withPins(
-                                                ContentPins.everywhere(
-                                                        new ContentPins.Pin.Held())))));
+        ContentPins held = ContentPins.everywhere(new ContentPins.Pin.Held());
+        for (ResourceKey key : failed) {
+            input.unstaged()
+                    .find(key)
+                    .ifPresent(desired -> pinned.put(key, desired.withPins(held)));
+        }
         Sets.difference(changed, failed).stream()
                 .filter(key -> !sharers.containsKey(key) && !input.unstaged().containsKey(key))
                 .forEach(pinned::remove);

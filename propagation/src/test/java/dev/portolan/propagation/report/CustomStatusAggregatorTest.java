@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 class CustomStatusAggregatorTest {
     private static final ResourceType PROXIES = new ResourceType("example.com", "proxies");
@@ -103,7 +104,11 @@ class CustomStatusAggregatorTest {
         template =
                 TemplateStatusAggregator.next(
                                 new StatusAggregationInput(
-                                        desired, views, allUpToDate, Instant.EPOCH))
+                                        desired,
+                                        views,
+                                        allUpToDate,
+                                        Instant.EPOCH,
+                                        Optional.empty()))
                         .orElse(template);
         return template.at("status");
     }

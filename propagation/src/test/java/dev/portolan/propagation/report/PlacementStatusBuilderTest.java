@@ -75,8 +75,8 @@ class PlacementStatusBuilderTest {
         upToDate.put(FRA, true);
         updateStatus();
         assertThat(
-                        PlacementStatusBuilder.next(
-                                stored, Placement.read(stored), WEB, views, upToDate, Instant.MAX))
+                        new PlacementStatusBuilder(Placement.read(stored), WEB, views, Instant.MAX)
+                                .next(stored, upToDate))
                 .isEmpty();
     }
 
@@ -122,8 +122,8 @@ class PlacementStatusBuilderTest {
 
     private Placement updateStatus() {
         stored =
-                PlacementStatusBuilder.next(
-                                stored, Placement.read(stored), WEB, views, upToDate, Instant.EPOCH)
+                new PlacementStatusBuilder(Placement.read(stored), WEB, views, Instant.EPOCH)
+                        .next(stored, upToDate)
                         .orElse(stored);
         return Placement.read(stored);
     }

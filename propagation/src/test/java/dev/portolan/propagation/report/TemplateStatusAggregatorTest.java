@@ -282,7 +282,8 @@ class TemplateStatusAggregatorTest {
                         new DesiredObject(template, 2, shares).withOverrides(overrides),
                         views,
                         allUpToDate,
-                        now));
+                        now,
+                        Optional.empty()));
     }
 
     private JsonNode status() {
