@@ -16,6 +16,7 @@ import dev.portolan.model.workload.WorkloadRef;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -67,15 +68,10 @@ final class AutoscalerReconciler {
         }
         AutoscalerStatus status = AutoscalerStatus.of(content, decision.get(), input.now());
         if (status.hasNewReason()) {
-            decision.get()
-                    .warnings()
-                    .forEach((reason, message) ->
-                            ports.events()
-                                    .record(
-                                            input.object(),
-                                            EventSink.Severity.Warning,
-                                            reason,
-                                            message));
+            EventSink events = ports.events();
+            Map<String, String> warnings = decision.get().warnings();
+            warnings.forEach((reason, message) ->
+                    events.record(input.object(), EventSink.Severity.Warning, reason, message));
         }
         if (!status.needsWrite(spec.metrics(), Duration.between(statusWrittenAt, input.now()))) {
             return Optional.empty();
@@ -92,42 +88,31 @@ final class AutoscalerReconciler {
         } catch (ScaleException e) {
             history = Optional.empty();
             // A copy may target an object that exists only in the members.
+            if (isPerMember) {
+                return Optional.of(ScalingDecision.keep(0, PER_MEMBER));
+            }
+            String message =
+                    "the HPA controller was unable to get the target's current scale: "
+                            + e.getMessage();
             return Optional.of(
-                    isPerMember
-                            ? ScalingDecision.keep(0, PER_MEMBER)
-                            : ScalingDecision.keep(
-                                            0,
-                                            AutoscalerCondition.unable(
-                                                    FAILED_GET_SCALE,
-                                                    "the HPA controller was unable to get the"
-                                                            + " target's current scale: "
-                                                            + e.getMessage()))
-                                    .withWarning(FAILED_GET_SCALE, String.valueOf(e.getMessage())));
+                    ScalingDecision.keep(0, AutoscalerCondition.unable(FAILED_GET_SCALE, message))
+                            .withWarning(FAILED_GET_SCALE, String.valueOf(e.getMessage())));
         }
         WorkloadUsage workload = input.fleet().of(scale, placement(scale.object()));
         if (isPerMember) {
             history = Optional.empty();
             return Optional.of(ScalingDecision.keep(workload.replicasOfCopies(), PER_MEMBER));
         }
+        Instant now = input.now();
+        Optional<String> lastScale =
+                input.object().content().optionalText("status", "lastScaleTime");
         ScalingHistory before =
                 history.orElseGet(() ->
-                        ScalingHistory.start(
-                                scale.replicas(),
-                                input.object()
-                                        .content()
-                                        .optionalText("status", "lastScaleTime")
-                                        .map(Instant::parse),
-                                input.now()));
+                        ScalingHistory.start(scale.replicas(), lastScale.map(Instant::parse), now));
+        Autoscaler raised = raised(spec, input.scheduled());
         ScalingDecision decision =
-                decide(
-                        new AutoscalerStep(
-                                raised(spec, input.scheduled()),
-                                scale.replicas(),
-                                workload,
-                                before,
-                                input.now()),
-                        input);
-        history = Optional.of(before.withRecommendation(decision.recommendation(), input.now()));
+                decide(new AutoscalerStep(raised, scale.replicas(), workload, before, now), input);
+        history = Optional.of(before.withRecommendation(decision.recommendation(), now));
         return decision.changesCount() ? rescale(scale, decision, input) : Optional.of(decision);
     }
 

@@ -92,15 +92,10 @@ record AutoscalerStep(
                         workload.replicasOfCopies(),
                         autoscaler.minReplicas(),
                         autoscaler.maxReplicas());
-        return ScalingDecision.rescale(
-                        current,
-                        current == 0 ? 0 : reached,
-                        "Taking over from the autoscalers in the members")
-                .with(
-                        AutoscalerCondition.inactive(
-                                "TakingOver",
-                                "the copies of this autoscaler are being deleted from the"
-                                        + " members"));
+        String reason = "Taking over from the autoscalers in the members";
+        String message = "the copies of this autoscaler are being deleted from the members";
+        return ScalingDecision.rescale(current, current == 0 ? 0 : reached, reason)
+                .with(AutoscalerCondition.inactive("TakingOver", message));
     }
 
     private ScalingDecision standBack(String reason, String message) {
@@ -181,12 +176,8 @@ record AutoscalerStep(
                     case Pods, Object -> metric.source().field();
                     case External -> metric.name() + " external";
                 };
-        return ScalingDecision.keep(
-                        current,
-                        AutoscalerCondition.inactive(
-                                reason,
-                                "the HPA was unable to compute the replica count: "
-                                        + first.message()))
+        String message = "the HPA was unable to compute the replica count: " + first.message();
+        return ScalingDecision.keep(current, AutoscalerCondition.inactive(reason, message))
                 .withWarning(reason, first.message())
                 .withWarning(
                         "FailedComputeMetricsReplicas",

@@ -65,13 +65,9 @@ final class FleetUsage {
         boolean hasShares =
                 placement.filter(placed -> placed.spec().request().pods() > 0).isPresent();
         Map<ClusterName, Integer> shares = new TreeMap<>();
-        placement.ifPresent(placed ->
-                placed.spec()
-                        .clusters()
-                        .forEach(share ->
-                                shares.put(
-                                        share.cluster(),
-                                        hasShares ? share.replicas() : scale.replicas())));
+        for (var share : placement.map(placed -> placed.spec().clusters()).orElse(List.of())) {
+            shares.put(share.cluster(), hasShares ? share.replicas() : scale.replicas());
+        }
         shares.values().removeIf(share -> share == 0);
         members.forEach((name, member) -> {
             if (member.hasCopy(template)) {

@@ -50,13 +50,10 @@ record ScheduleReconciler(AutoscalingLoop.Ports ports, ScaleWriter writer, Insta
         try {
             Scale scale = ports.scales().get(object.key().namespace(), schedule.target());
             for (Occurrence occurrence : active) {
+                ScalingSchedule.Rule rule = occurrence.rule();
                 if (!isApplied(occurrence, object.content())
-                        && scale.replicas() != occurrence.rule().replicas()
-                        && !writer.write(
-                                object,
-                                scale,
-                                occurrence.rule().replicas(),
-                                "rule " + occurrence.rule().name())) {
+                        && scale.replicas() != rule.replicas()
+                        && !writer.write(object, scale, rule.replicas(), "rule " + rule.name())) {
                     return Optional.empty();
                 }
             }
@@ -71,14 +68,12 @@ record ScheduleReconciler(AutoscalingLoop.Ports ports, ScaleWriter writer, Insta
 
     private Optional<ObjectNode> forAutoscaler(
             StoredObject object, ScalingSchedule schedule, List<Occurrence> active) {
-        Optional<StoredObject> autoscaler =
-                ports.store()
-                        .get(
-                                new ResourceKey(
-                                        ResourceType.AUTOSCALERS,
-                                        object.key().namespace(),
-                                        schedule.target().name()),
-                                ReadConsistency.LOCAL);
+        var key =
+                new ResourceKey(
+                        ResourceType.AUTOSCALERS,
+                        object.key().namespace(),
+                        schedule.target().name());
+        Optional<StoredObject> autoscaler = ports.store().get(key, ReadConsistency.LOCAL);
         if (autoscaler.isEmpty()) {
             return failed(object, "TargetNotFound", schedule.target() + " does not exist");
         }
@@ -125,15 +120,7 @@ record ScheduleReconciler(AutoscalingLoop.Ports ports, ScaleWriter writer, Insta
                 .ifPresentOrElse(
                         time -> status.put("nextScheduleTime", time.toString()),
                         () -> status.remove("nextScheduleTime"));
-        return ifChanged(
-                object,
-                status,
-                Condition.of(
-                        READY,
-                        true,
-                        "Scheduled",
-                        "the schedule is followed",
-                        now.truncatedTo(ChronoUnit.SECONDS)));
+        return ifChanged(object, status, ready(true, "Scheduled", "the schedule is followed"));
     }
 
     /**
@@ -143,17 +130,14 @@ record ScheduleReconciler(AutoscalingLoop.Ports ports, ScaleWriter writer, Insta
     private Optional<ObjectNode> failed(StoredObject object, String reason, String message) {
         Optional<ObjectNode> status =
                 ifChanged(
-                        object,
-                        statusOf(object).put("active", ""),
-                        Condition.of(
-                                READY,
-                                false,
-                                reason,
-                                message,
-                                now.truncatedTo(ChronoUnit.SECONDS)));
+                        object, statusOf(object).put("active", ""), ready(false, reason, message));
         status.ifPresent(
                 _ -> ports.events().record(object, EventSink.Severity.Warning, reason, message));
         return status;
+    }
+
+    private Condition ready(boolean isTrue, String reason, String message) {
+        return Condition.of(READY, isTrue, reason, message, now.truncatedTo(ChronoUnit.SECONDS));
     }
 
     private static ObjectNode statusOf(StoredObject object) {

@@ -40,34 +40,30 @@ final class FederationMetrics implements MultiCollector {
     @Override
     public synchronized MetricSnapshots collect() {
         var samples = new GaugeSamples();
-        currentState
-                .get()
-                .ifPresent(state -> {
-                    forEach(
-                            state,
-                            ResourceType.MEMBER_CLUSTERS,
-                            stored ->
-                                    MemberMetrics.add(
-                                            samples, MemberCluster.read(stored.content())));
-                    forEach(state, ResourceType.PLACEMENTS, workloads.startScrape(samples));
-                    RolloutMetrics.addZeros(samples);
-                    forEach(
-                            state,
-                            ResourceType.ROLLOUTS,
-                            stored ->
-                                    RolloutMetrics.add(
-                                            samples, Rollout.read(stored.content()).status()));
-                    forEach(
-                            state,
-                            ResourceType.PROTECTED_APPLICATIONS,
-                            stored ->
-                                    RecoveryMetrics.add(
-                                            samples,
-                                            ProtectedApplication.read(stored.content()),
-                                            state,
-                                            clock.instant()));
-                });
+        currentState.get().ifPresent(state -> addAll(samples, state));
         return samples.toSnapshots();
+    }
+
+    private void addAll(GaugeSamples samples, FederationState state) {
+        forEach(
+                state,
+                ResourceType.MEMBER_CLUSTERS,
+                stored -> MemberMetrics.add(samples, MemberCluster.read(stored.content())));
+        forEach(state, ResourceType.PLACEMENTS, workloads.startScrape(samples));
+        RolloutMetrics.addZeros(samples);
+        forEach(
+                state,
+                ResourceType.ROLLOUTS,
+                stored -> RolloutMetrics.add(samples, Rollout.read(stored.content()).status()));
+        forEach(
+                state,
+                ResourceType.PROTECTED_APPLICATIONS,
+                stored ->
+                        RecoveryMetrics.add(
+                                samples,
+                                ProtectedApplication.read(stored.content()),
+                                state,
+                                clock.instant()));
     }
 
     /** Visits the objects of a type. An unreadable one must not fail the whole scrape. */

@@ -48,13 +48,9 @@ final class PlacementMetrics {
         return (object, severity, reason, message) -> {
             Counter.builder("portolan.events")
                     .description("Kubernetes events that the loops have recorded.")
-                    .tags(
-                            "kind",
-                            kindLabel(object.content().kind()),
-                            "type",
-                            severity.name(),
-                            "reason",
-                            reason)
+                    .tag("kind", kindLabel(object.content().kind()))
+                    .tag("type", severity.name())
+                    .tag("reason", reason)
                     .register(registry)
                     .increment();
             sink.record(object, severity, reason, message);

@@ -7,8 +7,6 @@ import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.common.AttributesBuilder;
 import io.opentelemetry.api.trace.Span;
 
-import java.util.List;
-
 /**
  * The content of a {@code place} span. The workload, policy, clusters and reason are attributes.
  * Each verdict in the Placement becomes a {@code cluster} event with its filter result or scores.
@@ -27,10 +25,9 @@ final class PlacementSpans {
                 .put("portolan.reason", placement.status().reason())
                 .put(
                         "portolan.clusters",
-                        toArray(
-                                placement.spec().clusters().stream()
-                                        .map(share -> share.cluster() + "=" + share.replicas())
-                                        .toList()))
+                        placement.spec().clusters().stream()
+                                .map(share -> share.cluster() + "=" + share.replicas())
+                                .toArray(String[]::new))
                 .build();
     }
 
@@ -50,9 +47,5 @@ final class PlacementSpans {
             attributes.put("portolan.refused_by", verdict.refusedBy());
         }
         span.addEvent("cluster", attributes.build());
-    }
-
-    private static String[] toArray(List<String> values) {
-        return values.toArray(String[]::new);
     }
 }

@@ -1,9 +1,11 @@
 package dev.portolan.telemetry;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.cache.CacheBuilder;
 
 import dev.portolan.control.store.state.FederationState;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
@@ -76,30 +78,21 @@ final class TraceHandoff {
         if (changesNothing(write)) {
             return store.write(write);
         }
-        Document context =
-                Document.empty()
-                        .edit(root -> {
-                            root.put("apiVersion", ResourceType.PORTOLAN_GROUP + "/v1alpha1")
-                                    .put("kind", "TraceContext");
-                            root.putObject("metadata").put("name", CARRIER.name());
-                            root.put("traceparent", TraceParent.of(Context.current()))
-                                    .put("object", write.key().toString())
-                                    .put("epochMillis", clock.millis());
-                        });
+        ObjectNode carrier = Json.object(ResourceType.PORTOLAN_GROUP + "/v1alpha1", "TraceContext");
+        carrier.putObject("metadata").put("name", CARRIER.name());
+        carrier.put("traceparent", TraceParent.of(Context.current()))
+                .put("object", write.key().toString())
+                .put("epochMillis", clock.millis());
+        Document context = Document.wrap(carrier);
+        List<Write> traced = List.of(new Write.Update(CARRIER, context, Optional.empty()), write);
         try {
-            WriteOutcome outcome =
-                    store.write(
-                            List.of(new Write.Update(CARRIER, context, Optional.empty()), write));
+            WriteOutcome outcome = store.write(traced);
             if (outcome.equals(new WriteOutcome.NotFound(CARRIER))) {
                 // If another request creates it first, the retry succeeds as well.
                 var _ =
                         store.write(
                                 Write.create(CARRIER, context.edit(root -> root.remove("object"))));
-                outcome =
-                        store.write(
-                                List.of(
-                                        new Write.Update(CARRIER, context, Optional.empty()),
-                                        write));
+                outcome = store.write(traced);
             }
             return outcome instanceof WriteOutcome.Written(var revision, var objects)
                     ? new WriteOutcome.Written(revision, List.of(objects.getLast()))

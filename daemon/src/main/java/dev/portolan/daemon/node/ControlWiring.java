@@ -24,6 +24,13 @@ public final class ControlWiring {
             throws IOException {
         PortolanConfig.Control control = config.control();
         ControlNodeLayout layout = ControlNodeLayout.of(config);
+        var self = new PeerIdentity(CONTROL_CLUSTER_NAME, layout.self());
+        var credentials =
+                control.tls()
+                        .map(tls ->
+                                NodeCredentials.fromFiles(
+                                        tls.certificate(), tls.key(), tls.authority()))
+                        .orElseGet(() -> new RenewingNodeCredentials(authority, self, clock));
         ControlOptions options =
                 ControlOptions.of(
                                 CONTROL_CLUSTER_NAME,
@@ -34,20 +41,7 @@ public final class ControlWiring {
                         .withJoin(control.join())
                         .withKeyFile(EncryptionKeyFile.path(config))
                         .withLimits(limits(control))
-                        .withCredentials(
-                                control.tls()
-                                        .map(tls ->
-                                                NodeCredentials.fromFiles(
-                                                        tls.certificate(),
-                                                        tls.key(),
-                                                        tls.authority()))
-                                        .orElseGet(() ->
-                                                new RenewingNodeCredentials(
-                                                        authority,
-                                                        new PeerIdentity(
-                                                                CONTROL_CLUSTER_NAME,
-                                                                layout.self()),
-                                                        clock)));
+                        .withCredentials(credentials);
         options =
                 switch (control.engine()) {
                     case EMBEDDED -> options.withEngine(LogEngine.EMBEDDED);
