@@ -82,7 +82,7 @@ public final class Informer<T> {
             return get(value, Integer.MAX_VALUE);
         }
 
-        /** Returns the first views with a value. The others cost nothing. */
+        /** Returns the first {@code limit} views with a value, without reading the others. */
         public List<T> get(I value, int limit) {
             synchronized (Informer.this) {
                 return keys.get(value).stream()

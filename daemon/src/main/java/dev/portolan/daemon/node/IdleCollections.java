@@ -23,7 +23,7 @@ public final class IdleCollections {
     private static final int BACKOFF_FACTOR = 4;
     private static final int MAX_FACTOR = 16;
 
-    /** Marking this much in every interval of 15 s takes about 1 % of a core. */
+    /** The used heap that adds one interval. Marking it every 15 s takes about 1 % of a core. */
     private static final long USED_BYTES_PER_FACTOR = 128L << 20;
 
     private int factor = 1;

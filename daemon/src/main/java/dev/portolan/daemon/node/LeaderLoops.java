@@ -108,7 +108,7 @@ final class LeaderLoops implements AutoCloseable {
         thread.start();
     }
 
-    /** Passes on the API, through which some controllers write. They start after this call. */
+    /** Supplies the API. Only the scheduler and the members runtime start before this call. */
     void useApi(ApiHttpHandler.Router router, Supplier<KindRegistry> kinds) {
         startedApi.complete(new Api(router, kinds));
     }

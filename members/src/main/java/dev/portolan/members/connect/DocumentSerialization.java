@@ -41,7 +41,7 @@ public final class DocumentSerialization extends KubernetesSerialization {
         if (root.get("metadata") instanceof ObjectNode metadata) {
             metadata.remove("managedFields");
         }
-        // The items of a list get these two from the client.
+        // List items lack apiVersion and kind, which fabric8 sets only on the wrapper.
         return Document.wrap(
                 root.put("apiVersion", object.getApiVersion()).put("kind", object.getKind()));
     }

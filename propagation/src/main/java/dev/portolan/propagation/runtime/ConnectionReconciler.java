@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Keeps what a node needs to take the lead at once: a connection to each member, and the recent
- * deletions.
+ * Maintains, on every node, the state that a new leader needs at once: a connection to each member,
+ * and the recent deletions.
  */
 final class ConnectionReconciler implements Reconciler<ClusterName> {
     private final ResourceStore store;
@@ -46,7 +46,7 @@ final class ConnectionReconciler implements Reconciler<ClusterName> {
         return true;
     }
 
-    /** A member may have left while the last watch had expired. */
+    /** Enqueues all known members, because a new list does not report those that were deleted. */
     @Override
     public List<ResourceStore.Subscription> subscribe(Consumer<ClusterName> enqueue) {
         connections.names().forEach(enqueue);
