@@ -1,5 +1,6 @@
 package dev.portolan.benchmarks;
 
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -41,5 +42,26 @@ public record ResultRow(
     /** Returns a row without a baseline. */
     public static ResultRow of(String label, double measured, String unit, Goal goal) {
         return new ResultRow(label, measured, unit, goal, Optional.empty());
+    }
+
+    /** Returns a row whose goal is an upper bound. */
+    public static ResultRow atMost(String label, double measured, String unit, double bound) {
+        return of(label, measured, unit, new Goal.AtMost(bound));
+    }
+
+    /** Returns a row whose goal is a lower bound. */
+    public static ResultRow atLeast(String label, double measured, String unit, double bound) {
+        return of(label, measured, unit, new Goal.AtLeast(bound));
+    }
+
+    /** Returns this row with a baseline's result. */
+    public ResultRow withPeer(String result) {
+        return new ResultRow(label, measured, unit, goal, Optional.of(result));
+    }
+
+    /** Returns this row with a baseline's result, formatted in the root locale. */
+    @SuppressWarnings("AnnotateFormatMethod") // All patterns are literals.
+    public ResultRow withPeer(String pattern, Object... values) {
+        return withPeer(String.format(Locale.ROOT, pattern, values));
     }
 }

@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -115,15 +114,15 @@ public final class ApiSuite implements BenchmarkSuite {
 
     private static ResultRow memoryRow(
             int objects, ResidentMemory daemon, ResidentMemory kubeApiserver, ResidentMemory etcd) {
-        return new ResultRow(
-                "resident memory with %,d objects, a fifth of them Deployments (%.0f MiB, peak %.0f)"
-                        .formatted(objects, daemon.mebibytes(), daemon.peakMebibytes()),
-                daemon.mebibytes() / (kubeApiserver.mebibytes() + etcd.mebibytes()),
-                "times kube-apiserver and etcd",
-                new ResultRow.Goal.AtMost(GOAL_MEMORY_RATIO),
-                Optional.of(
+        return ResultRow.atMost(
+                        "resident memory with %,d objects, a fifth of them Deployments (%.0f MiB, peak %.0f)"
+                                .formatted(objects, daemon.mebibytes(), daemon.peakMebibytes()),
+                        daemon.mebibytes() / (kubeApiserver.mebibytes() + etcd.mebibytes()),
+                        "times kube-apiserver and etcd",
+                        GOAL_MEMORY_RATIO)
+                .withPeer(
                         "kube-apiserver: %.0f MiB; etcd: %.0f MiB"
-                                .formatted(kubeApiserver.mebibytes(), etcd.mebibytes())));
+                                .formatted(kubeApiserver.mebibytes(), etcd.mebibytes()));
     }
 
     private static void measureReads(RateComparison comparison, Consumer<ResultRow> rows)
@@ -169,23 +168,15 @@ public final class ApiSuite implements BenchmarkSuite {
                 "%,d watchers, %d changes/s"
                         .formatted(ApiWatchLatency.WATCHERS, ApiWatchLatency.WRITES_PER_SECOND);
         rows.accept(
-                new ResultRow(
-                        label + ", lost events",
-                        lostEvents(portolanResults),
-                        "events",
-                        new ResultRow.Goal.AtMost(0),
-                        Optional.of("kube-apiserver: %.0f".formatted(lostEvents(kubeResults)))));
+                ResultRow.atMost(label + ", lost events", lostEvents(portolanResults), "events", 0)
+                        .withPeer("kube-apiserver: %.0f".formatted(lostEvents(kubeResults))));
         double portolanMillis = medianP99Millis(portolanResults);
         double kubeMillis = medianP99Millis(kubeResults);
+        String delay =
+                label + ", p99 delay, median of %d (%.1f ms)".formatted(rounds, portolanMillis);
         rows.accept(
-                new ResultRow(
-                        label
-                                + ", p99 delay, median of %d (%.1f ms)"
-                                        .formatted(rounds, portolanMillis),
-                        portolanMillis / kubeMillis,
-                        "times kube-apiserver",
-                        new ResultRow.Goal.AtMost(1),
-                        Optional.of("kube-apiserver: %.1f ms".formatted(kubeMillis))));
+                ResultRow.atMost(delay, portolanMillis / kubeMillis, "times kube-apiserver", 1)
+                        .withPeer("kube-apiserver: %.1f ms".formatted(kubeMillis)));
     }
 
     private static double lostEvents(List<ApiWatchLatency.Result> results) {

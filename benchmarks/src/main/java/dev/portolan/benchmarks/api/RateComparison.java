@@ -5,7 +5,6 @@ import com.google.common.math.Quantiles;
 import dev.portolan.benchmarks.ResultRow;
 
 import java.io.IOException;
-import java.util.Optional;
 
 /**
  * A comparison of the request rates of Portolan and kube-apiserver, in alternating rounds.
@@ -37,12 +36,12 @@ public record RateComparison(
         }
         double portolanMedian = Quantiles.median().compute(portolanRates);
         double kubeMedian = Quantiles.median().compute(kubeRates);
-        return new ResultRow(
-                "%s, %d clients, median of %d (%.0f/s)"
-                        .formatted(label, Wrk.CONNECTIONS, rounds, portolanMedian),
-                portolanMedian / kubeMedian,
-                "times kube-apiserver",
-                new ResultRow.Goal.AtLeast(goalRatio),
-                Optional.of("kube-apiserver: %.0f/s".formatted(kubeMedian)));
+        return ResultRow.atLeast(
+                        "%s, %d clients, median of %d (%.0f/s)"
+                                .formatted(label, Wrk.CONNECTIONS, rounds, portolanMedian),
+                        portolanMedian / kubeMedian,
+                        "times kube-apiserver",
+                        goalRatio)
+                .withPeer("kube-apiserver: %.0f/s".formatted(kubeMedian));
     }
 }

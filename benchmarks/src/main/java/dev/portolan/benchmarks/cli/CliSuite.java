@@ -13,8 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -122,13 +120,13 @@ final class CliSuite implements BenchmarkSuite {
             elapsed[run] = Double.parseDouble(times.group(1));
             cpu[run] = Double.parseDouble(times.group(2)) + Double.parseDouble(times.group(3));
         }
-        return new ResultRow(
-                "portolan %s, from the %s: median elapsed time"
-                        .formatted(command.words(), launcher.name()),
-                median(elapsed),
-                "s",
-                new ResultRow.Goal.AtMost(command.goalSeconds()),
-                Optional.of(String.format(Locale.ROOT, "its own CPU time: %.2f s", median(cpu))));
+        return ResultRow.atMost(
+                        "portolan %s, from the %s: median elapsed time"
+                                .formatted(command.words(), launcher.name()),
+                        median(elapsed),
+                        "s",
+                        command.goalSeconds())
+                .withPeer("its own CPU time: %.2f s", median(cpu));
     }
 
     private static double median(double[] values) {

@@ -13,8 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 
@@ -129,22 +127,15 @@ final class EtcdComparison {
                 portolanResults.add(portolan.saturate(scenario, duration));
                 ratios.add(portolanResults.getLast() / etcdResults.getLast());
             }
+            int clients = scenario.clients();
+            String label =
+                    "%s, %d client%s, 3 nodes, 256 bytes, as a multiple of etcd"
+                            .formatted(scenario.label(), clients, clients == 1 ? "" : "s");
             rows.accept(
-                    new ResultRow(
-                            "%s, %d client%s, 3 nodes, 256 bytes, as a multiple of etcd"
-                                    .formatted(
-                                            scenario.label(),
-                                            scenario.clients(),
-                                            scenario.clients() == 1 ? "" : "s"),
-                            median(ratios),
-                            "x",
-                            new ResultRow.Goal.AtLeast(scenario.goalRatio()),
-                            Optional.of(
-                                    String.format(
-                                            Locale.ROOT,
-                                            "etcd %,.0f/s, portolan %,.0f/s",
-                                            median(etcdResults),
-                                            median(portolanResults)))));
+                    ResultRow.atLeast(label, median(ratios), "x", scenario.goalRatio())
+                            .withPeer(
+                                    "etcd %,.0f/s, portolan %,.0f/s",
+                                    median(etcdResults), median(portolanResults)));
         }
         rows.accept(measureTailLatency(portolan, etcd));
     }
@@ -163,18 +154,15 @@ final class EtcdComparison {
             etcdResults.runRound();
             portolanResults.runRound();
         }
-        return new ResultRow(
-                "p99 of writes at half of the own maximum (%,.0f/s)"
-                        .formatted(median(portolanResults.rates)),
-                median(portolanResults.p99Millis),
-                "ms",
-                new ResultRow.Goal.AtMost(median(etcdResults.p99Millis)),
-                Optional.of(
-                        String.format(
-                                Locale.ROOT,
-                                "etcd %.3g ms at %,.0f/s",
-                                median(etcdResults.p99Millis),
-                                median(etcdResults.rates))));
+        return ResultRow.atMost(
+                        "p99 of writes at half of the own maximum (%,.0f/s)"
+                                .formatted(median(portolanResults.rates)),
+                        median(portolanResults.p99Millis),
+                        "ms",
+                        median(etcdResults.p99Millis))
+                .withPeer(
+                        "etcd %.3g ms at %,.0f/s",
+                        median(etcdResults.p99Millis), median(etcdResults.rates));
     }
 
     /** The rate and p99 latency of one store in each round. */

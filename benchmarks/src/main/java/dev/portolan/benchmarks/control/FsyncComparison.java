@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -66,14 +65,12 @@ final class FsyncComparison {
             double fsyncAfterMillis =
                     measureFsync(directory.resolve("bare"), duration).quantileMillis(0.5);
             double fsyncMillis = (fsyncBeforeMillis + fsyncAfterMillis) / 2;
-            return new ResultRow(
-                    "one write, 1 client, 1 node, 256 bytes (median)",
-                    writeMillis,
-                    "ms",
-                    new ResultRow.Goal.AtMost(GOAL_FACTOR * fsyncMillis + GOAL_ALLOWANCE_MILLIS),
-                    Optional.of(
-                            String.format(
-                                    Locale.ROOT, "a bare append and fsync %.3g ms", fsyncMillis)));
+            return ResultRow.atMost(
+                            "one write, 1 client, 1 node, 256 bytes (median)",
+                            writeMillis,
+                            "ms",
+                            GOAL_FACTOR * fsyncMillis + GOAL_ALLOWANCE_MILLIS)
+                    .withPeer("a bare append and fsync %.3g ms", fsyncMillis);
         }
     }
 

@@ -35,18 +35,14 @@ final class LargeStateBenchmark {
             double restartSeconds = (System.nanoTime() - start) / 1e9;
             String label = "%,d objects of 2 KB: ".formatted(count);
             return List.of(
-                    ResultRow.of(
+                    ResultRow.atMost(
                             label
                                     + "heap, as a multiple of the data (%,.0f MB)"
                                             .formatted(megabytes),
                             (fullHeap - emptyHeap) / megabytes,
                             "x",
-                            new ResultRow.Goal.AtMost(2.5)),
-                    ResultRow.of(
-                            label + "kill -9 to ready again",
-                            restartSeconds,
-                            "s",
-                            new ResultRow.Goal.AtMost(5)));
+                            2.5),
+                    ResultRow.atMost(label + "kill -9 to ready again", restartSeconds, "s", 5));
         }
     }
 

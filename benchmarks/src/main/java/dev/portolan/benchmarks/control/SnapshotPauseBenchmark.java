@@ -10,8 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -46,17 +44,13 @@ final class SnapshotPauseBenchmark {
             }
             Collections.sort(baselineMillis);
             Collections.sort(snapshotMillis);
-            return new ResultRow(
-                    "longest write while a snapshot of %,d objects of 2 KB is taken"
-                            .formatted(count),
-                    snapshotMillis.get(rounds / 2),
-                    "ms",
-                    new ResultRow.Goal.AtMost(50),
-                    Optional.of(
-                            String.format(
-                                    Locale.ROOT,
-                                    "%.3g ms without",
-                                    baselineMillis.get(rounds / 2))));
+            return ResultRow.atMost(
+                            "longest write while a snapshot of %,d objects of 2 KB is taken"
+                                    .formatted(count),
+                            snapshotMillis.get(rounds / 2),
+                            "ms",
+                            50)
+                    .withPeer("%.3g ms without", baselineMillis.get(rounds / 2));
         }
     }
 

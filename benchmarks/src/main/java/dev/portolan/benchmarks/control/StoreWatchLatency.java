@@ -128,7 +128,7 @@ final class StoreWatchLatency {
     }
 
     private static ResultRow row(String location, LoadGenerator.Result lags, double goalMillis) {
-        return ResultRow.of(
+        return ResultRow.atMost(
                 "acknowledged write to watch event at "
                         + location
                         + ", p99, "
@@ -136,7 +136,7 @@ final class StoreWatchLatency {
                         + " writes/s",
                 lags.quantileMillis(0.99),
                 "ms",
-                new ResultRow.Goal.AtMost(goalMillis));
+                goalMillis);
     }
 
     private static LoadGenerator.Result lags(

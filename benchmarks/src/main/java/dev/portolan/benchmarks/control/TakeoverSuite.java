@@ -48,15 +48,12 @@ public final class TakeoverSuite implements BenchmarkSuite {
                             Files.createDirectory(directory.resolve("daemons-" + i))));
         }
         Collections.sort(startupSeconds);
-        rows.accept(
-                ResultRow.of(
-                        "bootstrap of three daemons, from the start of the last to a write through"
-                                + " its API, "
-                                + "median of %d (longest %.2f s)"
-                                        .formatted(starts, startupSeconds.getLast()),
-                        startupSeconds.get(starts / 2),
-                        "s",
-                        new ResultRow.Goal.AtMost(5)));
+        String bootstrap =
+                "bootstrap of three daemons, from the start of the last to a write through"
+                        + " its API, "
+                        + "median of %d (longest %.2f s)"
+                                .formatted(starts, startupSeconds.getLast());
+        rows.accept(ResultRow.atMost(bootstrap, startupSeconds.get(starts / 2), "s", 5));
         try (PortolanKeyValueCluster nodes = PortolanKeyValueCluster.start(3, "1g", directory)) {
             write(nodes.awaitLeaderPort());
             List<Double> failoverSeconds = new ArrayList<>();
@@ -70,13 +67,11 @@ public final class TakeoverSuite implements BenchmarkSuite {
                 Thread.sleep(PAUSE_BETWEEN_KILLS);
             }
             Collections.sort(failoverSeconds);
-            rows.accept(
-                    ResultRow.of(
-                            "kill -9 of the leader to the next write, p99 of %d (median %.2f s)"
-                                    .formatted(kills, failoverSeconds.get(kills / 2)),
-                            failoverSeconds.get((int) Math.ceil(0.99 * (kills - 1))),
-                            "s",
-                            new ResultRow.Goal.AtMost(3)));
+            String takeover =
+                    "kill -9 of the leader to the next write, p99 of %d (median %.2f s)"
+                            .formatted(kills, failoverSeconds.get(kills / 2));
+            double p99 = failoverSeconds.get((int) Math.ceil(0.99 * (kills - 1)));
+            rows.accept(ResultRow.atMost(takeover, p99, "s", 3));
         }
     }
 

@@ -74,16 +74,16 @@ final class ColdStartBenchmark {
         Arrays.sort(seconds);
         Arrays.sort(throughputRatios);
         return List.of(
-                ResultRow.of(
+                ResultRow.atMost(
                         "cold start of a resolver: from the command to the first answer",
                         seconds[seconds.length / 2],
                         "s",
-                        new ResultRow.Goal.AtMost(GOAL_SECONDS)),
-                ResultRow.of(
+                        GOAL_SECONDS),
+                ResultRow.atLeast(
                         "throughput 2 s after a cold start, as a share of the steady state",
                         throughputRatios[throughputRatios.length / 2],
                         "x",
-                        new ResultRow.Goal.AtLeast(GOAL_THROUGHPUT_RATIO)));
+                        GOAL_THROUGHPUT_RATIO));
     }
 
     private static List<String> command(Path directory, Path corefile) {

@@ -97,11 +97,11 @@ public final class DnsSuite implements BenchmarkSuite {
                         .shouldFailOnError(true)
                         .verbosity(VerboseMode.SILENT)
                         .build();
-        return ResultRow.of(
+        return ResultRow.atMost(
                 "one A answer from the catalogue: decode, look up, encode",
                 new Runner(options).runSingle().getPrimaryResult().getScore(),
                 "ns",
-                new ResultRow.Goal.AtMost(GOAL_QUERY_NANOS));
+                GOAL_QUERY_NANOS);
     }
 
     private static ResultRow measureLoopback(Path directory, boolean quick) throws Exception {
@@ -125,12 +125,12 @@ public final class DnsSuite implements BenchmarkSuite {
                 SyntheticServices.awaitCatalog(server.catalog());
                 int port = server.addresses().values().iterator().next().getPort();
                 var _ = dnsperf.run("udp", port, Duration.ofSeconds(quick ? 1 : 10));
-                return ResultRow.of(
+                return ResultRow.atLeast(
                         "UDP on loopback, %d names, %d clients that wait for each answer"
                                 .formatted(SyntheticServices.SERVICES, Dnsperf.CLIENTS),
                         dnsperf.run("udp", port, Duration.ofSeconds(quick ? 1 : 20)).perSecond(),
                         "answers/s",
-                        new ResultRow.Goal.AtLeast(GOAL_RESPONSES_PER_SECOND));
+                        GOAL_RESPONSES_PER_SECOND);
             }
         }
     }

@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -81,23 +80,22 @@ final class EndpointChurnBenchmark {
         lags.sort(null);
         String changes = "%,d changes/s".formatted(EndpointChurn.PER_SECOND);
         return List.of(
-                new ResultRow(
+                ResultRow.atMost(
                         "change committed to change answered under full load, p99, " + changes,
                         new LoadGenerator.Result(0, lags).quantileMillis(0.99),
                         "ms",
-                        new ResultRow.Goal.AtMost(GOAL_P99_MILLIS),
-                        Optional.empty()),
-                new ResultRow(
-                        "throughput as a share of that without changes, " + changes,
-                        median(withChurn, RoundResult::perSecond)
-                                / median(withoutChurn, RoundResult::perSecond),
-                        "x",
-                        new ResultRow.Goal.AtLeast(GOAL_THROUGHPUT_RATIO),
-                        Optional.of(
+                        GOAL_P99_MILLIS),
+                ResultRow.atLeast(
+                                "throughput as a share of that without changes, " + changes,
+                                median(withChurn, RoundResult::perSecond)
+                                        / median(withoutChurn, RoundResult::perSecond),
+                                "x",
+                                GOAL_THROUGHPUT_RATIO)
+                        .withPeer(
                                 "without"
                                         + formatMedians(withoutChurn)
                                         + "; with"
-                                        + formatMedians(withChurn))));
+                                        + formatMedians(withChurn)));
     }
 
     /** Polls the probe service, and returns the age of each change when it first appears. */

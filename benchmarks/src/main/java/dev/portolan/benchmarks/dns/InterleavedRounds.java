@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -93,12 +92,9 @@ record InterleavedRounds(Map<String, List<RoundResult>> results) {
         for (int i = 0; i < portolanRounds.size(); i++) {
             ratios.add(ratio.of(portolanRounds.get(i), peerRounds.get(i)));
         }
-        return new ResultRow(
-                label + peer.name(),
-                median(ratios, value -> value),
-                "x",
-                new ResultRow.Goal.AtLeast(goalRatio),
-                Optional.of(describe(peer) + "; portolan" + formatMedians(portolanRounds)));
+        return ResultRow.atLeast(
+                        label + peer.name(), median(ratios, value -> value), "x", goalRatio)
+                .withPeer(describe(peer) + "; portolan" + formatMedians(portolanRounds));
     }
 
     /** Returns the median CPU time per response. */

@@ -53,21 +53,21 @@ final class LargeCatalogBenchmark {
                                 List.of(file.toString(), Integer.toString(count))));
         String names = "%,d names".formatted(count);
         return List.of(
-                ResultRow.of(
+                ResultRow.atMost(
                         "memory for each of " + names + ", 3 addresses on average",
                         output.number("bytesPerName=(\\S+)"),
                         "bytes",
-                        new ResultRow.Goal.AtMost(GOAL_BYTES_PER_NAME)),
-                ResultRow.of(
+                        GOAL_BYTES_PER_NAME),
+                ResultRow.atMost(
                         "a random one of " + names + ", from its name to its addresses",
                         output.number("lookupNanos=(\\S+)"),
                         "ns",
-                        new ResultRow.Goal.AtMost(GOAL_LOOKUP_NANOS)),
-                ResultRow.of(
+                        GOAL_LOOKUP_NANOS),
+                ResultRow.atMost(
                         names + " from the state on disk, in a new process",
                         output.number("loadSeconds=(\\S+)"),
                         "s",
-                        new ResultRow.Goal.AtMost(GOAL_LOAD_SECONDS)));
+                        GOAL_LOAD_SECONDS));
     }
 
     public static void main(String[] arguments) {

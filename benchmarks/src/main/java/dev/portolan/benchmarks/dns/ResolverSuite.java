@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -136,13 +135,10 @@ public final class ResolverSuite implements BenchmarkSuite {
                             "forward, names never seen before",
                             GOAL_FORWARD_RATIO,
                             this::queryNewNames));
+            String memory = "resolver with " + names + ", peak resident memory under both loads";
             rows.accept(
-                    new ResultRow(
-                            "resolver with " + names + ", peak resident memory under both loads",
-                            peakMebibytes(portolan),
-                            "MiB",
-                            new ResultRow.Goal.AtMost(GOAL_MEBIBYTES),
-                            Optional.of("CoreDNS %.0f MiB".formatted(peakMebibytes(coreDns)))));
+                    ResultRow.atMost(memory, peakMebibytes(portolan), "MiB", GOAL_MEBIBYTES)
+                            .withPeer("CoreDNS %.0f MiB".formatted(peakMebibytes(coreDns))));
         }
 
         private ResultRow compare(String label, double goal, InterleavedRounds.Load load)

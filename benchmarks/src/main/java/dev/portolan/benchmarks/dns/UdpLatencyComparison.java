@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
@@ -65,19 +64,17 @@ final class UdpLatencyComparison {
         return List.of(
                 ratioRow("median latency" + conditions, portolanRounds, nsdRounds, 0.5),
                 ratioRow("latency of 99 %" + conditions, portolanRounds, nsdRounds, 0.99),
-                new ResultRow(
-                        "latency of 99.9 %" + conditions,
-                        InterleavedRounds.median(portolanRounds, round -> quantile(round, 0.999))
-                                / 1e3,
-                        "ms",
-                        new ResultRow.Goal.AtMost(GOAL_P999_MILLIS),
-                        Optional.of(
-                                String.format(
-                                        Locale.ROOT,
-                                        "NSD %.2f ms",
-                                        InterleavedRounds.median(
-                                                        nsdRounds, round -> quantile(round, 0.999))
-                                                / 1e3))));
+                ResultRow.atMost(
+                                "latency of 99.9 %" + conditions,
+                                InterleavedRounds.median(
+                                                portolanRounds, round -> quantile(round, 0.999))
+                                        / 1e3,
+                                "ms",
+                                GOAL_P999_MILLIS)
+                        .withPeer(
+                                "NSD %.2f ms",
+                                InterleavedRounds.median(nsdRounds, round -> quantile(round, 0.999))
+                                        / 1e3));
     }
 
     /** Sends the same queries to both servers simultaneously, for ten minutes in a full run. */
@@ -98,18 +95,18 @@ final class UdpLatencyComparison {
         int[] portolanSorted = sorted(micros[0]);
         int[] echoSorted = sorted(micros[1]);
         return List.of(
-                new ResultRow(
-                        "latency of 99.9 %" + conditions,
-                        quantile(sorted(excessMicros), 0.999) / 1e3,
-                        "ms",
-                        new ResultRow.Goal.AtMost(GOAL_P999_MILLIS),
-                        Optional.of(describeBoth(portolanSorted, echoSorted, 0.999))),
-                new ResultRow(
-                        "longest pause" + conditions,
-                        quantile(sorted(excessMicros), 1) / 1e3,
-                        "ms",
-                        new ResultRow.Goal.AtMost(GOAL_MAX_PAUSE_MILLIS),
-                        Optional.of(describeBoth(portolanSorted, echoSorted, 1))));
+                ResultRow.atMost(
+                                "latency of 99.9 %" + conditions,
+                                quantile(sorted(excessMicros), 0.999) / 1e3,
+                                "ms",
+                                GOAL_P999_MILLIS)
+                        .withPeer(describeBoth(portolanSorted, echoSorted, 0.999)),
+                ResultRow.atMost(
+                                "longest pause" + conditions,
+                                quantile(sorted(excessMicros), 1) / 1e3,
+                                "ms",
+                                GOAL_MAX_PAUSE_MILLIS)
+                        .withPeer(describeBoth(portolanSorted, echoSorted, 1)));
     }
 
     /**
@@ -170,14 +167,8 @@ final class UdpLatencyComparison {
         double measured =
                 InterleavedRounds.median(portolanRounds, round -> quantile(round, fraction));
         double peer = InterleavedRounds.median(nsdRounds, round -> quantile(round, fraction));
-        return new ResultRow(
-                label + ", as a multiple of NSD",
-                measured / peer,
-                "x",
-                new ResultRow.Goal.AtMost(1),
-                Optional.of(
-                        String.format(
-                                Locale.ROOT, "NSD %.0f µs; portolan %.0f µs", peer, measured)));
+        return ResultRow.atMost(label + ", as a multiple of NSD", measured / peer, "x", 1)
+                .withPeer("NSD %.0f µs; portolan %.0f µs", peer, measured);
     }
 
     private static int[] sorted(int[] micros) {

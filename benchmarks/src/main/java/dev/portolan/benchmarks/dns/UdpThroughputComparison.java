@@ -5,7 +5,6 @@ import dev.portolan.benchmarks.ResultRow;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * A comparison of UDP throughput with NSD, Knot and BIND. The servers are pinned to one core and
@@ -51,12 +50,12 @@ final class UdpThroughputComparison {
                 rounds.throughputRow(label, file, servers.nsd(), 1.25),
                 rounds.throughputRow(label, file, servers.knot(), 1.25),
                 rounds.throughputRow(label, file, servers.bind(), 2),
-                new ResultRow(
-                        "CPU time for each of these queries",
-                        rounds.cpuMicros(file),
-                        "µs",
-                        new ResultRow.Goal.AtMost(GOAL_CPU_MICROS),
-                        Optional.of(rounds.describe(servers.nsd()))),
+                ResultRow.atMost(
+                                "CPU time for each of these queries",
+                                rounds.cpuMicros(file),
+                                "µs",
+                                GOAL_CPU_MICROS)
+                        .withPeer(rounds.describe(servers.nsd())),
                 rounds.throughputRow(
                         "UDP, " + pluginChain + ", as a multiple of ", chain, servers.nsd(), 1),
                 compareWithCoreDns("the same chain", rounds.cpuMicros(chain)),
@@ -65,13 +64,10 @@ final class UdpThroughputComparison {
     }
 
     private static ResultRow compareWithCoreDns(String label, double cpuMicros) {
-        return new ResultRow(
-                "CPU time for a query, " + label,
-                cpuMicros,
-                "µs",
-                new ResultRow.Goal.AtMost(COREDNS_CPU_MICROS / 5),
-                Optional.of(
+        return ResultRow.atMost(
+                        "CPU time for a query, " + label, cpuMicros, "µs", COREDNS_CPU_MICROS / 5)
+                .withPeer(
                         "CoreDNS %.0f µs, measured earlier on such a machine"
-                                .formatted(COREDNS_CPU_MICROS)));
+                                .formatted(COREDNS_CPU_MICROS));
     }
 }

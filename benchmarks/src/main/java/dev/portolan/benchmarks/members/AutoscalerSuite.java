@@ -73,12 +73,12 @@ public final class AutoscalerSuite implements BenchmarkSuite {
             throw new IllegalStateException(
                     "an autoscaler lost its metrics or scaled its workload");
         }
-        return ResultRow.of(
+        return ResultRow.atMost(
                 "%,d autoscalers of %d pods each over %d simulated members, daemon's CPU"
                         .formatted(count, REPLICAS, members.size()),
                 percent,
                 "% of a core",
-                new ResultRow.Goal.AtMost(GOAL_CORE_PERCENT));
+                GOAL_CORE_PERCENT);
     }
 
     private static void createWorkloads(BenchmarkDaemon daemon, int count) {

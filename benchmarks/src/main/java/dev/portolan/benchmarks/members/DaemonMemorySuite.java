@@ -8,7 +8,6 @@ import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.benchmarks.ScratchDirectory;
 
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -40,15 +39,12 @@ public final class DaemonMemorySuite implements BenchmarkSuite {
             if (!members.areHealthy(daemon)) {
                 throw new IllegalStateException("a member became unhealthy during the measurement");
             }
+            String label =
+                    "daemon with %d simulated members and %,d placed Deployments, resident memory"
+                            .formatted(MEMBERS, workloads);
             rows.accept(
-                    new ResultRow(
-                            "daemon with %d simulated members and %,d placed Deployments, resident memory"
-                                    .formatted(MEMBERS, workloads),
-                            memory.mebibytes(),
-                            "MiB",
-                            new ResultRow.Goal.AtMost(GOAL_MEBIBYTES),
-                            Optional.of(
-                                    "its own peak: %.0f MiB".formatted(memory.peakMebibytes()))));
+                    ResultRow.atMost(label, memory.mebibytes(), "MiB", GOAL_MEBIBYTES)
+                            .withPeer("its own peak: %.0f MiB".formatted(memory.peakMebibytes())));
         }
     }
 }

@@ -12,8 +12,6 @@ import dev.portolan.cli.client.UserKubeconfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.util.Locale;
-import java.util.Optional;
 
 /**
  * Compares the rates at which a ServiceAccount with the role {@code edit} and an administrator
@@ -53,17 +51,12 @@ final class EditorRate {
         }
         double editorRate = Quantiles.median().compute(editor);
         double administratorRate = Quantiles.median().compute(administrator);
-        return new ResultRow(
-                "ConfigMaps that a user with the role edit creates",
-                editorRate / administratorRate,
-                "times an administrator's rate",
-                new ResultRow.Goal.AtLeast(0.8),
-                Optional.of(
-                        String.format(
-                                Locale.ROOT,
-                                "%.0f and %.0f a second",
-                                editorRate,
-                                administratorRate)));
+        return ResultRow.atLeast(
+                        "ConfigMaps that a user with the role edit creates",
+                        editorRate / administratorRate,
+                        "times an administrator's rate",
+                        0.8)
+                .withPeer("%.0f and %.0f a second", editorRate, administratorRate);
     }
 
     /** Returns the token of a new ServiceAccount. */

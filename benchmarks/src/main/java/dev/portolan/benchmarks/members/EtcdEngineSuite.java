@@ -103,7 +103,7 @@ public final class EtcdEngineSuite implements BenchmarkSuite {
         } finally {
             daemons.values().forEach(BenchmarkDaemon::close);
         }
-        return ResultRow.of(
+        return ResultRow.atMost(
                 "kill -9 of the leader of 3 daemons on etcd to the next placement, longest of %d (to the next write: %.2f s)"
                         .formatted(
                                 kills,
@@ -113,7 +113,7 @@ public final class EtcdEngineSuite implements BenchmarkSuite {
                                         .orElseThrow()),
                 takeovers.stream().mapToDouble(Takeover::placementSeconds).max().orElseThrow(),
                 "s",
-                new ResultRow.Goal.AtMost(GOAL_TAKEOVER_SECONDS));
+                GOAL_TAKEOVER_SECONDS);
     }
 
     /**

@@ -37,18 +37,10 @@ public final class IdleMembersSuite implements BenchmarkSuite {
             }
             String label =
                     count + " idle simulated members (heartbeats, no latency reports), daemon's ";
+            rows.accept(ResultRow.atMost(label + "CPU", percent, "% of a core", GOAL_CORE_PERCENT));
+            double mebibytes = daemon.memory().mebibytes();
             rows.accept(
-                    ResultRow.of(
-                            label + "CPU",
-                            percent,
-                            "% of a core",
-                            new ResultRow.Goal.AtMost(GOAL_CORE_PERCENT)));
-            rows.accept(
-                    ResultRow.of(
-                            label + "resident memory",
-                            daemon.memory().mebibytes(),
-                            "MiB",
-                            new ResultRow.Goal.AtMost(GOAL_MEBIBYTES)));
+                    ResultRow.atMost(label + "resident memory", mebibytes, "MiB", GOAL_MEBIBYTES));
         }
     }
 }

@@ -68,20 +68,14 @@ record LeaderLoss(DaemonLauncher launcher, BenchmarkDaemon leader, List<BareMemb
                                                     .orElseThrow()
                                                     .labels()
                                                     .containsKey(MARK)));
-            rows.accept(
-                    ResultRow.of(
-                            "the leader is killed, until all members have an edit",
-                            (System.nanoTime() - startNanos) / 1e9,
-                            "s",
-                            new ResultRow.Goal.AtMost(15)));
+            String edited = "the leader is killed, until all members have an edit";
+            double seconds = (System.nanoTime() - startNanos) / 1e9;
+            rows.accept(ResultRow.atMost(edited, seconds, "s", 15));
 
             awaitIdle(followers);
-            rows.accept(
-                    ResultRow.of(
-                            "the new leader's writes to unchanged copies",
-                            (double) (writes() - writesBefore - members.size()),
-                            "writes",
-                            new ResultRow.Goal.AtMost(0)));
+            String rewritten = "the new leader's writes to unchanged copies";
+            double needless = (double) (writes() - writesBefore - members.size());
+            rows.accept(ResultRow.atMost(rewritten, needless, "writes", 0));
         }
     }
 

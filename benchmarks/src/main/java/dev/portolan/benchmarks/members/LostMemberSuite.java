@@ -65,7 +65,7 @@ public final class LostMemberSuite implements BenchmarkSuite {
             String label =
                     "1 of %d simulated members lost, until its %d workloads are applied elsewhere"
                             .formatted(MEMBERS, workloads);
-            rows.accept(ResultRow.of(label, seconds, "s", new ResultRow.Goal.AtMost(GOAL_SECONDS)));
+            rows.accept(ResultRow.atMost(label, seconds, "s", GOAL_SECONDS));
         }
     }
 

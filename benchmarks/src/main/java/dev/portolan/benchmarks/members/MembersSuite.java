@@ -3,7 +3,6 @@ package dev.portolan.benchmarks.members;
 import dev.portolan.benchmarks.BenchmarkSuite;
 import dev.portolan.benchmarks.ResultRow;
 
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -35,41 +34,23 @@ public final class MembersSuite implements BenchmarkSuite {
             LatencySamples reported =
                     new EndpointLatencyBenchmark(member).measure(quick ? 50 : 500);
             String endpoint =
-                    "endpoint ready in a member to MemberService in the store, %s (own goal)";
-            rows.accept(
-                    ownGoalRow(
-                            endpoint.formatted("p50"),
-                            reported.quantile(0.50),
-                            GOAL_ENDPOINT_P50_MILLIS));
-            rows.accept(
-                    ownGoalRow(
-                            endpoint.formatted("p99"),
-                            reported.quantile(0.99),
-                            GOAL_ENDPOINT_P99_MILLIS));
+                    "endpoint ready in a member to MemberService in the store, p%s (own goal)";
+            rows.accept(percentileRow(endpoint, reported, 50, GOAL_ENDPOINT_P50_MILLIS));
+            rows.accept(percentileRow(endpoint, reported, 99, GOAL_ENDPOINT_P99_MILLIS));
         }
         try (SingleMemberFixture member = SingleMemberFixture.start(20)) {
             LatencySamples applied =
                     new PropagationLatencyBenchmark(member).measure(quick ? 30 : 200);
-            String workload = "commit of a Placement to the Deployment in the member, %s";
-            rows.accept(
-                    karmadaRow(
-                            workload.formatted("p50"),
-                            applied.quantile(0.50),
-                            KARMADA_APPLY_P50_MILLIS));
-            rows.accept(
-                    karmadaRow(
-                            workload.formatted("p99"),
-                            applied.quantile(0.99),
-                            KARMADA_APPLY_P99_MILLIS));
+            String workload = "commit of a Placement to the Deployment in the member, p%s";
+            rows.accept(karmadaRow(workload, applied, 50, KARMADA_APPLY_P50_MILLIS));
+            rows.accept(karmadaRow(workload, applied, 99, KARMADA_APPLY_P99_MILLIS));
         }
         try (SingleMemberFixture member = SingleMemberFixture.start(MemberJoinBenchmark.NODES)) {
             LatencySamples joined = new MemberJoinBenchmark(member).measure(quick ? 1 : 9);
-            rows.accept(
-                    karmadaRow(
-                            "join of a member with 1,000 nodes and 10,000 pods to Ready with its"
-                                    + " inventory, p50",
-                            joined.quantile(0.50),
-                            KARMADA_JOIN_P50_MILLIS));
+            String join =
+                    "join of a member with 1,000 nodes and 10,000 pods to Ready with its"
+                            + " inventory, p%s";
+            rows.accept(karmadaRow(join, joined, 50, KARMADA_JOIN_P50_MILLIS));
         }
         new FleetSuite().run(quick, rows);
         new AutoscalerSuite().run(quick, rows);
@@ -80,16 +61,15 @@ public final class MembersSuite implements BenchmarkSuite {
         }
     }
 
-    private static ResultRow ownGoalRow(String label, double measured, double goal) {
-        return ResultRow.of(label, measured, "ms", new ResultRow.Goal.AtMost(goal));
+    private static ResultRow percentileRow(
+            String label, LatencySamples samples, int percentile, double goal) {
+        return ResultRow.atMost(
+                label.formatted(percentile), samples.quantile(percentile / 100.0), "ms", goal);
     }
 
-    private static ResultRow karmadaRow(String label, double measured, double published) {
-        return new ResultRow(
-                label,
-                measured,
-                "ms",
-                new ResultRow.Goal.AtMost(published),
-                Optional.of(KARMADA + Math.round(published) + " ms"));
+    private static ResultRow karmadaRow(
+            String label, LatencySamples samples, int percentile, double published) {
+        return percentileRow(label, samples, percentile, published)
+                .withPeer(KARMADA + Math.round(published) + " ms");
     }
 }

@@ -8,7 +8,6 @@ import dev.portolan.simulator.SimulatedCluster;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -57,15 +56,15 @@ record OverrideBenchmark(BenchmarkDaemon daemon, List<SimulatedCluster> members)
         double baseline =
                 LatencySamples.collect(0, rounds, round -> without.get(WARM_UPS + round))
                         .quantile(0.5);
-        return new ResultRow(
-                "a change to %d simulated members with five overrides each, p50"
-                        .formatted(members.size()),
-                with.quantile(0.5) / baseline,
-                "times",
-                new ResultRow.Goal.AtMost(GOAL_SLOWDOWN),
-                Optional.of(
+        return ResultRow.atMost(
+                        "a change to %d simulated members with five overrides each, p50"
+                                .formatted(members.size()),
+                        with.quantile(0.5) / baseline,
+                        "times",
+                        GOAL_SLOWDOWN)
+                .withPeer(
                         "%.0f ms, and %.0f ms without overrides"
-                                .formatted(with.quantile(0.5), baseline)));
+                                .formatted(with.quantile(0.5), baseline));
     }
 
     /** Returns the milliseconds from the request until the last member has stored the change. */
@@ -91,14 +90,14 @@ record OverrideBenchmark(BenchmarkDaemon daemon, List<SimulatedCluster> members)
     ResultRow measureStoredBytes() {
         long few = storedBytes("few", FEW_MEMBERS);
         long all = storedBytes("all", members.size());
-        return new ResultRow(
-                "stored JSON per further member of a 100 KB template with overrides",
-                (double) (all - few) / (members.size() - FEW_MEMBERS),
-                "bytes",
-                new ResultRow.Goal.AtMost(GOAL_BYTES_PER_MEMBER),
-                Optional.of(
+        return ResultRow.atMost(
+                        "stored JSON per further member of a 100 KB template with overrides",
+                        (double) (all - few) / (members.size() - FEW_MEMBERS),
+                        "bytes",
+                        GOAL_BYTES_PER_MEMBER)
+                .withPeer(
                         "%,d bytes with %d members, %,d with %d"
-                                .formatted(few, FEW_MEMBERS, all, members.size())));
+                                .formatted(few, FEW_MEMBERS, all, members.size()));
     }
 
     /** Returns the size of the template, its policy, its Placement and its events. */

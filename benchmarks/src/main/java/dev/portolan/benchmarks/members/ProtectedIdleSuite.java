@@ -58,15 +58,10 @@ public final class ProtectedIdleSuite implements BenchmarkSuite {
                 throw new IllegalStateException(
                         "an application lost its protection during the measurement");
             }
-            rows.accept(
-                    ResultRow.of(
-                            count
-                                    + " idle protected groups on "
-                                    + memberCount
-                                    + " simulated members, daemon's CPU",
-                            percent,
-                            "% of a core",
-                            new ResultRow.Goal.AtMost(10)));
+            String label =
+                    "%s idle protected groups on %s simulated members, daemon's CPU"
+                            .formatted(count, memberCount);
+            rows.accept(ResultRow.atMost(label, percent, "% of a core", 10));
         }
     }
 

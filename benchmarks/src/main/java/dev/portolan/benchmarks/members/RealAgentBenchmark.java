@@ -24,14 +24,11 @@ record RealAgentBenchmark(BenchmarkLab lab, boolean quick) {
         measureIdle(Duration.ofSeconds(quick ? 5 : 40)).forEach(rows);
         int joins = quick ? 1 : 3;
         double seconds = LatencySamples.collect(0, joins, _ -> joinMillis()).quantile(0.5) / 1000;
-        rows.accept(
-                ResultRow.of(
-                        "join of a real cluster until it is Ready with its agent (image already on"
-                                + " the node), median of "
-                                + joins,
-                        seconds,
-                        "s",
-                        new ResultRow.Goal.AtMost(GOAL_JOIN_SECONDS)));
+        String label =
+                "join of a real cluster until it is Ready with its agent (image already on"
+                        + " the node), median of "
+                        + joins;
+        rows.accept(ResultRow.atMost(label, seconds, "s", GOAL_JOIN_SECONDS));
     }
 
     private List<ResultRow> measureIdle(Duration window) throws IOException, InterruptedException {
@@ -55,16 +52,16 @@ record RealAgentBenchmark(BenchmarkLab lab, boolean quick) {
         Thread.sleep(window);
         Duration used = agent.info().totalCpuDuration().orElseThrow().minus(before);
         return List.of(
-                ResultRow.of(
+                ResultRow.atMost(
                         "idle agent with two peers, resident memory",
                         ResidentMemory.of(agent.pid()).mebibytes(),
                         "MiB",
-                        new ResultRow.Goal.AtMost(GOAL_MEBIBYTES)),
-                ResultRow.of(
+                        GOAL_MEBIBYTES),
+                ResultRow.atMost(
                         "idle agent with two peers, CPU",
                         100.0 * used.toMillis() / window.toMillis(),
                         "% of a core",
-                        new ResultRow.Goal.AtMost(GOAL_CORE_PERCENT)));
+                        GOAL_CORE_PERCENT));
     }
 
     private double joinMillis() throws IOException {

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -97,22 +96,17 @@ final class RealPropagationBenchmark {
             double kubectlSeconds = secondsWithKubectl();
             double portolanSeconds = secondsWithPortolan();
             int objects = applications * COLLECTIONS.size();
+            String label = objects + " objects to 3 real members, from the start of kubectl apply";
+            double ratio = portolanSeconds / kubectlSeconds;
             rows.accept(
-                    new ResultRow(
-                            objects + " objects to 3 real members, from the start of kubectl apply",
-                            portolanSeconds / kubectlSeconds,
-                            "of kubectl's time",
-                            new ResultRow.Goal.AtMost(0.5),
-                            Optional.of(
+                    ResultRow.atMost(label, ratio, "of kubectl's time", 0.5)
+                            .withPeer(
                                     "kubectl apply --server-side to each in turn: %.1f s; Portolan: %.1f s"
-                                            .formatted(kubectlSeconds, portolanSeconds))));
-            rows.accept(
-                    ResultRow.of(
-                            "restart of the control node with those objects in place, counted by"
-                                    + " the members",
-                            writesAfterRestart(),
-                            "writes",
-                            new ResultRow.Goal.AtMost(0)));
+                                            .formatted(kubectlSeconds, portolanSeconds)));
+            String restart =
+                    "restart of the control node with those objects in place, counted by"
+                            + " the members";
+            rows.accept(ResultRow.atMost(restart, writesAfterRestart(), "writes", 0));
         } finally {
             lab.kubectl(BenchmarkLab.CONTROL, "delete", "namespace", federatedNamespace);
             for (String member : BenchmarkLab.MEMBERS) {

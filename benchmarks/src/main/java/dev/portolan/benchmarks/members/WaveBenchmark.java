@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -33,13 +32,14 @@ record WaveBenchmark(BenchmarkDaemon daemon, List<SimulatedCluster> members) {
         if (pauses.getFirst() < 0) {
             throw new IllegalStateException("a wave started before the soak time had passed");
         }
-        return new ResultRow(
-                "a wave is healthy until the next one starts, beyond its soak time; longest of "
-                        + pauses.size(),
-                pauses.getLast(),
-                "ms",
-                new ResultRow.Goal.AtMost(GOAL_MILLIS),
-                Optional.of("its own median: %.0f ms".formatted(pauses.get(pauses.size() / 2))));
+        return ResultRow.atMost(
+                        "a wave is healthy until the next one starts, beyond its soak time; longest"
+                                + " of "
+                                + pauses.size(),
+                        pauses.getLast(),
+                        "ms",
+                        GOAL_MILLIS)
+                .withPeer("its own median: %.0f ms".formatted(pauses.get(pauses.size() / 2)));
     }
 
     private String waves() {

@@ -48,12 +48,12 @@ final class BulkPlacementBenchmark {
         if (placed < count) {
             throw new IllegalStateException("only " + placed + " replicas were placed");
         }
-        return ResultRow.of(
+        return ResultRow.atMost(
                 "initial placement of %,d workloads on %,d clusters, one thread"
                         .formatted(count, CLUSTERS),
                 seconds,
                 "s",
-                new ResultRow.Goal.AtMost(30.0 * count / 100_000));
+                30.0 * count / 100_000);
     }
 
     private long place(PlacementRequest request) {

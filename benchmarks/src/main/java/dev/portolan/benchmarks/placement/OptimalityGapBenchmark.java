@@ -57,20 +57,20 @@ final class OptimalityGapBenchmark {
                 "cost above the optimum of %d federations, %s, "
                         .formatted(gapPercents.size() + infeasibleCount, stage);
         return List.of(
-                ResultRow.of(
+                ResultRow.atMost(
                         label + "mean",
                         gapPercents.stream().mapToDouble(gap -> gap).average().orElse(0),
                         "%",
-                        new ResultRow.Goal.AtMost(meanGoal)),
-                ResultRow.of(
+                        meanGoal),
+                ResultRow.atMost(
                         label + "worst",
                         gapPercents.stream().mapToDouble(gap -> gap).max().orElse(0),
                         "%",
-                        new ResultRow.Goal.AtMost(worstGoal)),
-                ResultRow.of(
+                        worstGoal),
+                ResultRow.atMost(
                         "of them with a broken rule or an unplaced replica, " + stage,
                         infeasibleCount,
                         "",
-                        new ResultRow.Goal.AtMost(0)));
+                        0));
     }
 }

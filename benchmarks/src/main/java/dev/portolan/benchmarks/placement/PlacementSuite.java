@@ -34,27 +34,18 @@ public final class PlacementSuite implements BenchmarkSuite {
         Map<Integer, Statistics> decisions = measureDecisions(quick);
         String label =
                 "one decision, 1,000 clusters × 10 node shapes, spread + latency + storage, ";
-        rows.accept(
-                ResultRow.of(
-                        label + "p50",
-                        percentileMicros(decisions, 1_000, 50),
-                        "µs",
-                        new ResultRow.Goal.AtMost(GOAL_P50_MICROS)));
-        rows.accept(
-                ResultRow.of(
-                        label + "p99",
-                        percentileMicros(decisions, 1_000, 99),
-                        "µs",
-                        new ResultRow.Goal.AtMost(GOAL_P99_MICROS)));
-        rows.accept(
-                ResultRow.of(
-                        "decision time per cluster with 10,000 clusters, as a multiple of that with"
-                                + " 100",
-                        percentileMicros(decisions, 10_000, 50)
-                                / percentileMicros(decisions, 100, 50)
-                                / 100,
-                        "x",
-                        new ResultRow.Goal.AtMost(1)));
+        double p50 = percentileMicros(decisions, 1_000, 50);
+        rows.accept(ResultRow.atMost(label + "p50", p50, "µs", GOAL_P50_MICROS));
+        double p99 = percentileMicros(decisions, 1_000, 99);
+        rows.accept(ResultRow.atMost(label + "p99", p99, "µs", GOAL_P99_MICROS));
+        String scaling =
+                "decision time per cluster with 10,000 clusters, as a multiple of that with"
+                        + " 100";
+        double ratio =
+                percentileMicros(decisions, 10_000, 50)
+                        / percentileMicros(decisions, 100, 50)
+                        / 100;
+        rows.accept(ResultRow.atMost(scaling, ratio, "x", 1));
         rows.accept(BulkPlacementBenchmark.measure(quick));
         SchedulingLoopBenchmark.measure(quick, rows);
         SchedulingLoopBenchmark.measureMemory(quick, rows);

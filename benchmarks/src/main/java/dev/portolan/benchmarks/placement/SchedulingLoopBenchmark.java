@@ -138,37 +138,24 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
         int workloads = quick ? 2_000 : 20_000;
         try (SchedulingLoopBenchmark singleNode = new SchedulingLoopBenchmark(1, CLUSTERS)) {
             var _ = singleNode.placeAll(WARM_UP, workloads);
-            rows.accept(
-                    ResultRow.of(
-                            "placements decided and committed, one node",
-                            singleNode.placeAll(SHOP, workloads),
-                            "/s",
-                            new ResultRow.Goal.AtLeast(2_000)));
+            String label = "placements decided and committed, one node";
+            double rate = singleNode.placeAll(SHOP, workloads);
+            rows.accept(ResultRow.atLeast(label, rate, "/s", 2_000));
         }
         try (SchedulingLoopBenchmark threeNodes = new SchedulingLoopBenchmark(3, CLUSTERS)) {
             var _ = threeNodes.placeAll(WARM_UP, workloads);
-            rows.accept(
-                    ResultRow.of(
-                            "placements decided and committed, three nodes on this machine",
-                            threeNodes.placeAll(SHOP, workloads),
-                            "/s",
-                            new ResultRow.Goal.AtLeast(500)));
+            String label = "placements decided and committed, three nodes on this machine";
+            double rate = threeNodes.placeAll(SHOP, workloads);
+            rows.accept(ResultRow.atLeast(label, rate, "/s", 500));
         }
         try (SchedulingLoopBenchmark small = new SchedulingLoopBenchmark(1, CLUSTERS)) {
             var _ = small.placeAll(SHOP, 1_000);
-            rows.accept(
-                    ResultRow.of(
-                            "the busiest of 100 clusters is lost, until its share of 1,000"
-                                    + " workloads is placed elsewhere",
-                            small.medianFailoverSeconds(),
-                            "s",
-                            new ResultRow.Goal.AtMost(1)));
-            rows.accept(
-                    ResultRow.of(
-                            "gRPC Place as a dry run, 100 clusters",
-                            small.measureDryRunRate(quick),
-                            "/s",
-                            new ResultRow.Goal.AtLeast(5_000)));
+            String loss =
+                    "the busiest of 100 clusters is lost, until its share of 1,000"
+                            + " workloads is placed elsewhere";
+            rows.accept(ResultRow.atMost(loss, small.medianFailoverSeconds(), "s", 1));
+            String dryRun = "gRPC Place as a dry run, 100 clusters";
+            rows.accept(ResultRow.atLeast(dryRun, small.measureDryRunRate(quick), "/s", 5_000));
         }
     }
 
@@ -177,22 +164,17 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
         int workloads = quick ? 2_000 : 20_000;
         try (SchedulingLoopBenchmark manyWorkloads = new SchedulingLoopBenchmark(1, CLUSTERS)) {
             var _ = manyWorkloads.placeAll(SHOP, workloads);
-            rows.accept(
-                    ResultRow.of(
-                            "heap that the scheduling loop takes for each workload",
-                            manyWorkloads.stopLoopsAndMeasureHeap() / 1024.0 / workloads,
-                            "KiB",
-                            new ResultRow.Goal.AtMost(1)));
+            String label = "heap that the scheduling loop takes for each workload";
+            double kibibytes = manyWorkloads.stopLoopsAndMeasureHeap() / 1024.0 / workloads;
+            rows.accept(ResultRow.atMost(label, kibibytes, "KiB", 1));
         }
         try (SchedulingLoopBenchmark manyClusters = new SchedulingLoopBenchmark(1, MANY_CLUSTERS)) {
             var _ = manyClusters.placeAll(SHOP, 1);
-            rows.accept(
-                    ResultRow.of(
-                            "heap that the scheduling loop takes for each of %,d clusters"
-                                    .formatted(MANY_CLUSTERS),
-                            manyClusters.stopLoopsAndMeasureHeap() / 1024.0 / MANY_CLUSTERS,
-                            "KiB",
-                            new ResultRow.Goal.AtMost(10)));
+            String label =
+                    "heap that the scheduling loop takes for each of %,d clusters"
+                            .formatted(MANY_CLUSTERS);
+            double kibibytes = manyClusters.stopLoopsAndMeasureHeap() / 1024.0 / MANY_CLUSTERS;
+            rows.accept(ResultRow.atMost(label, kibibytes, "KiB", 10));
         }
     }
 

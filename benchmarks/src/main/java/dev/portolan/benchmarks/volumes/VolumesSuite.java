@@ -94,17 +94,15 @@ public final class VolumesSuite implements BenchmarkSuite {
                 Results changed = contest.run();
                 String label = "1 %% of the 4 KiB pages of %d MiB changed".formatted(mebibytes);
                 rows.accept(changed.timeRow(label, 2.0 / 3));
+                double moved = (double) changed.mover().bytesOnWire() / changedBytes;
+                double movedByRsync = (double) changed.rsync().bytesOnWire() / changedBytes;
                 rows.accept(
-                        new ResultRow(
-                                label + ": bytes moved",
-                                (double) changed.mover().bytesOnWire() / changedBytes,
-                                "times the changed bytes",
-                                new ResultRow.Goal.AtMost(1.2),
-                                Optional.of(
-                                        format(
-                                                "rsync %.2f",
-                                                (double) changed.rsync().bytesOnWire()
-                                                        / changedBytes))));
+                        ResultRow.atMost(
+                                        label + ": bytes moved",
+                                        moved,
+                                        "times the changed bytes",
+                                        1.2)
+                                .withPeer("rsync %.2f", movedByRsync));
             }
         }
     }
@@ -129,27 +127,21 @@ public final class VolumesSuite implements BenchmarkSuite {
 
     private record Results(Round mover, Round rsync, String restic) {
         ResultRow timeRow(String label, double goal) {
-            return new ResultRow(
-                    label,
-                    mover.seconds() / rsync.seconds(),
-                    "times rsync's time",
-                    new ResultRow.Goal.AtMost(goal),
-                    Optional.of(
-                            format(
-                                    "Portolan %.2f s, rsync %.2f s%s",
-                                    mover.seconds(), rsync.seconds(), restic)));
+            return ResultRow.atMost(
+                            label, mover.seconds() / rsync.seconds(), "times rsync's time", goal)
+                    .withPeer(
+                            "Portolan %.2f s, rsync %.2f s%s",
+                            mover.seconds(), rsync.seconds(), restic);
         }
     }
 
     private static void measurePause(int mebibytes, Consumer<ResultRow> rows) throws IOException {
         try (var scratch = ScratchDirectory.create("portolan-bench-volumes")) {
-            rows.accept(
-                    ResultRow.of(
-                            "longest pause of a busy writer for a snapshot of %d MiB, with reflinks"
-                                    .formatted(mebibytes),
-                            new ReflinkPause().measure(new VolumeTools(scratch.path()), mebibytes),
-                            "ms",
-                            new ResultRow.Goal.AtMost(200)));
+            String label =
+                    "longest pause of a busy writer for a snapshot of %d MiB, with reflinks"
+                            .formatted(mebibytes);
+            double millis = new ReflinkPause().measure(new VolumeTools(scratch.path()), mebibytes);
+            rows.accept(ResultRow.atMost(label, millis, "ms", 200));
         }
     }
 
@@ -160,13 +152,9 @@ public final class VolumesSuite implements BenchmarkSuite {
             fill(volume, count, SMALL_FILE_BYTES);
             tools.settle();
             Footprint result = Footprint.measure(tools, volume, SMALL_FILES_JVM_OPTIONS);
-            rows.accept(
-                    ResultRow.of(
-                            "%d small files: peak memory of sender and receiver together"
-                                    .formatted(count),
-                            result.peakMebibytes(),
-                            "MiB",
-                            new ResultRow.Goal.AtMost(512)));
+            String label =
+                    "%d small files: peak memory of sender and receiver together".formatted(count);
+            rows.accept(ResultRow.atMost(label, result.peakMebibytes(), "MiB", 512));
             // An unchanged round writes nothing, so the volume can stand in for rsync's copy of it.
             try (var rsync = new RsyncOverTls(tools, volume)) {
                 var unchanged =
@@ -232,23 +220,23 @@ public final class VolumesSuite implements BenchmarkSuite {
             }
         }
         Collections.sort(millis);
-        return new ResultRow(
-                "%d unchanged files: longest of %d pauses".formatted(count, PAUSES),
-                millis.getLast(),
-                "ms",
-                new ResultRow.Goal.AtMost(100),
-                Optional.of(format("median %.1f ms", millis.get(PAUSES / 2))));
+        return ResultRow.atMost(
+                        "%d unchanged files: longest of %d pauses".formatted(count, PAUSES),
+                        millis.getLast(),
+                        "ms",
+                        100)
+                .withPeer("median %.1f ms", millis.get(PAUSES / 2));
     }
 
     private static void measureSparseVolume(int mebibytes, Consumer<ResultRow> rows)
             throws Exception {
         rows.accept(
-                ResultRow.of(
+                ResultRow.atMost(
                         "a file of 1 TiB with %d MiB written: peak memory of sender and receiver together"
                                 .formatted(mebibytes),
                         measureImage(mebibytes, TEBIBYTE).peakMebibytes(),
                         "MiB",
-                        new ResultRow.Goal.AtMost(512)));
+                        512));
     }
 
     /**
@@ -278,17 +266,15 @@ public final class VolumesSuite implements BenchmarkSuite {
             }
         }
         double perTebibyte = steepest * TEBIBYTE / MEBIBYTE;
+        String label = "dense data: memory of sender and receiver together, extrapolated to 1 TiB";
+        double mebibytes =
+                results.stream().mapToDouble(Footprint::peakMebibytes).max().orElseThrow()
+                        + perTebibyte;
         rows.accept(
-                new ResultRow(
-                        "dense data: memory of sender and receiver together, extrapolated to 1 TiB",
-                        results.stream().mapToDouble(Footprint::peakMebibytes).max().orElseThrow()
-                                + perTebibyte,
-                        "MiB",
-                        new ResultRow.Goal.AtMost(512),
-                        Optional.of(
-                                format(
-                                        "%.0f MiB for each TiB; %s",
-                                        perTebibyte, String.join("; ", details)))));
+                ResultRow.atMost(label, mebibytes, "MiB", 512)
+                        .withPeer(
+                                "%.0f MiB for each TiB; %s",
+                                perTebibyte, String.join("; ", details)));
     }
 
     /** Replicates one file in which random pieces of 1 MiB are evenly spread. */
