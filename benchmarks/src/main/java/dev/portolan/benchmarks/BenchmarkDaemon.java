@@ -21,14 +21,12 @@ public record BenchmarkDaemon(ChildProcess process, ControlClient api) implement
     public static BenchmarkDaemon await(DaemonLauncher launcher, ChildProcess process)
             throws IOException {
         Path kubeconfig =
-                BenchmarkPoller.until(
+                process.await(
                         Duration.ofMinutes(2),
                         "the daemon's kubeconfig",
-                        () -> {
-                            process.requireAlive();
-                            return Optional.of(launcher.kubeconfig())
-                                    .filter(file -> file.toFile().length() > 0);
-                        });
+                        () ->
+                                Optional.of(launcher.kubeconfig())
+                                        .filter(file -> file.toFile().length() > 0));
         return new BenchmarkDaemon(
                 process, new ControlClient(UserKubeconfig.find(kubeconfig.toString(), Map.of())));
     }

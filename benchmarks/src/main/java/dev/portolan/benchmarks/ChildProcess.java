@@ -8,7 +8,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -88,6 +90,17 @@ public final class ChildProcess implements AutoCloseable {
             throw new IllegalStateException(
                     name + " exited with code " + process.exitValue() + ":\n" + readOutput());
         }
+    }
+
+    /** Polls as {@link BenchmarkPoller#until} does, but fails as soon as the process has exited. */
+    public <T> T await(Duration timeout, String description, Supplier<Optional<T>> probe) {
+        return BenchmarkPoller.until(
+                timeout,
+                description,
+                () -> {
+                    requireAlive();
+                    return probe.get();
+                });
     }
 
     /** Waits until the process exits with 0, and returns its output. */

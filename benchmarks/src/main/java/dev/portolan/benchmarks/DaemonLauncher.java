@@ -1,5 +1,7 @@
 package dev.portolan.benchmarks;
 
+import com.google.common.collect.Lists;
+
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.control.engines.LocalPorts;
@@ -98,15 +100,14 @@ public record DaemonLauncher(Path directory, String node) {
                                         apiPort,
                                         directory.resolve("pki")));
         return ChildProcess.start(
-                "daemon-" + node,
-                List.of(
-                        "env",
-                        "PORTOLAN_BUILD=never",
-                        "./portolan",
-                        "daemon",
-                        "--config",
-                        settings.toString()),
-                directory);
+                "daemon-" + node, command("daemon", "--config", settings.toString()), directory);
+    }
+
+    /** Returns the command line that runs {@code ./portolan} without building it first. */
+    public static List<String> command(String... arguments) {
+        List<String> command = Lists.newArrayList("env", "PORTOLAN_BUILD=never", "./portolan");
+        command.addAll(List.of(arguments));
+        return command;
     }
 
     /**

@@ -54,13 +54,10 @@ public record KubeApiserverProcess(
                         directory);
         String url = "https://127.0.0.1:" + port;
         Kubeconfig kubeconfig =
-                BenchmarkPoller.until(
+                process.await(
                         Duration.ofMinutes(2),
                         "kube-apiserver's default namespace",
-                        () -> {
-                            process.requireAlive();
-                            return kubeconfigIfServing(url, directory.resolve(name), token);
-                        });
+                        () -> kubeconfigIfServing(url, directory.resolve(name), token));
         return new KubeApiserverProcess(process, url, kubeconfig, clientOf(kubeconfig));
     }
 

@@ -1,7 +1,6 @@
 package dev.portolan.benchmarks.control;
 
 import dev.portolan.api.security.CertificateAuthority;
-import dev.portolan.benchmarks.BenchmarkPoller;
 import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.DaemonLauncher;
 import dev.portolan.cli.client.ControlClient;
@@ -71,14 +70,7 @@ final class ClusterBootstrapBenchmark {
             long start = System.nanoTime();
             try (ChildProcess last = start(2)) {
                 Path kubeconfig = launcher(2).kubeconfig();
-                var _ =
-                        BenchmarkPoller.until(
-                                TIMEOUT,
-                                "the first write",
-                                () -> {
-                                    last.requireAlive();
-                                    return tryWrite(kubeconfig);
-                                });
+                var _ = last.await(TIMEOUT, "the first write", () -> tryWrite(kubeconfig));
                 return (System.nanoTime() - start) / 1e9;
             }
         }
@@ -99,21 +91,16 @@ final class ClusterBootstrapBenchmark {
     }
 
     private static void awaitApi(ChildProcess daemon, int port) {
-        var _ =
-                BenchmarkPoller.until(
-                        TIMEOUT,
-                        "an API at port " + port,
-                        () -> {
-                            daemon.requireAlive();
-                            try (Socket socket = new Socket()) {
-                                socket.connect(
-                                        new InetSocketAddress(
-                                                InetAddress.getLoopbackAddress(), port));
-                                return Optional.of(port);
-                            } catch (IOException e) {
-                                return Optional.empty();
-                            }
-                        });
+        var _ = daemon.await(TIMEOUT, "an API at port " + port, () -> tryConnect(port));
+    }
+
+    private static Optional<Integer> tryConnect(int port) {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+            return Optional.of(port);
+        } catch (IOException e) {
+            return Optional.empty();
+        }
     }
 
     /**

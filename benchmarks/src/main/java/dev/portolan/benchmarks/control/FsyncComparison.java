@@ -1,5 +1,6 @@
 package dev.portolan.benchmarks.control;
 
+import dev.portolan.benchmarks.InProcessCluster;
 import dev.portolan.benchmarks.LoadGenerator;
 import dev.portolan.benchmarks.LoadGenerator.Result;
 import dev.portolan.benchmarks.ResultRow;
@@ -17,9 +18,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /**
  * A comparison of the write latency of a single node with a plain append and fsync of the same
@@ -36,15 +35,7 @@ final class FsyncComparison {
     static ResultRow measure(Path directory, boolean quick) throws Exception {
         Duration warmUp = Duration.ofSeconds(quick ? 1 : 10);
         Duration duration = Duration.ofSeconds(quick ? 1 : 10);
-        try (LocalControlCluster cluster =
-                LocalControlCluster.start(
-                        1,
-                        directory,
-                        InstantSource.system(),
-                        (message, cause) -> {
-                            throw new IllegalStateException(message, cause);
-                        },
-                        UnaryOperator.identity())) {
+        try (LocalControlCluster cluster = InProcessCluster.start(1, directory)) {
             cluster.awaitReady(TIMEOUT);
             ResourceStore store = cluster.nodes().getFirst().store();
             ResourceKey key =

@@ -1,5 +1,7 @@
 package dev.portolan.benchmarks.control;
 
+import com.google.common.collect.Lists;
+
 import dev.portolan.benchmarks.BenchmarkPoller;
 import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.control.kv.StatusResponse;
@@ -31,12 +33,17 @@ final class PortolanKeyValueCluster implements KeyValueCluster {
     /** The running nodes, by client port. */
     private final Map<Integer, ChildProcess> processes = new TreeMap<>();
 
-    private PortolanKeyValueCluster(
-            Path directory, String maxHeap, List<Integer> clientPorts, List<String> peers) {
+    /** Chooses ports and creates the certificate authority, without starting any node. */
+    private PortolanKeyValueCluster(int nodes, String maxHeap, Path directory) {
         this.directory = directory;
         this.maxHeap = maxHeap;
-        this.clientPorts = clientPorts;
-        this.peers = peers;
+        List<Integer> ports = LocalPorts.findFree(2 * nodes);
+        clientPorts = ports.subList(nodes, 2 * nodes);
+        peers =
+                IntStream.range(0, nodes)
+                        .mapToObj(i -> "node-" + i + "=127.0.0.1:" + ports.get(i))
+                        .toList();
+        var _ = KeyValueNodeMain.openCertificateAuthority(directory.resolve("pki"));
     }
 
     /**
@@ -46,25 +53,9 @@ final class PortolanKeyValueCluster implements KeyValueCluster {
      */
     static PortolanKeyValueCluster start(int nodes, String maxHeap, Path directory)
             throws IOException {
-        PortolanKeyValueCluster started = prepare(nodes, maxHeap, directory);
+        PortolanKeyValueCluster started = new PortolanKeyValueCluster(nodes, maxHeap, directory);
         started.start();
         return started;
-    }
-
-    /** Chooses ports and creates the certificate authority, without starting any node. */
-    static PortolanKeyValueCluster prepare(int nodes, String maxHeap, Path directory)
-            throws IOException {
-        List<Integer> ports = LocalPorts.findFree(2 * nodes);
-        PortolanKeyValueCluster prepared =
-                new PortolanKeyValueCluster(
-                        directory,
-                        maxHeap,
-                        ports.subList(nodes, 2 * nodes),
-                        IntStream.range(0, nodes)
-                                .mapToObj(i -> "node-" + i + "=127.0.0.1:" + ports.get(i))
-                                .toList());
-        var _ = KeyValueNodeMain.openCertificateAuthority(directory.resolve("pki"));
-        return prepared;
     }
 
     @Override
@@ -122,12 +113,10 @@ final class PortolanKeyValueCluster implements KeyValueCluster {
     private void start(int i) {
         List<String> options = new ArrayList<>(DAEMON_OPTIONS);
         options.add("-Xmx" + maxHeap);
+        String node = "node-" + i;
         List<String> arguments =
-                new ArrayList<>(
-                        List.of(
-                                clientPorts.get(i).toString(),
-                                directory.resolve("node-" + i).toString(),
-                                "node-" + i));
+                Lists.newArrayList(
+                        clientPorts.get(i).toString(), directory.resolve(node).toString(), node);
         arguments.addAll(peers);
         List<String> command = ChildProcess.javaCommand(options, KeyValueNodeMain.class, arguments);
         processes.put(clientPorts.get(i), ChildProcess.start("portolan-" + i, command, directory));

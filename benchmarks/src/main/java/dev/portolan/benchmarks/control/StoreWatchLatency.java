@@ -1,13 +1,11 @@
 package dev.portolan.benchmarks.control;
 
-import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.benchmarks.BenchmarkPoller;
+import dev.portolan.benchmarks.InProcessCluster;
 import dev.portolan.benchmarks.LoadGenerator;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.control.engines.ControlNode;
 import dev.portolan.control.engines.LocalControlCluster;
-import dev.portolan.control.raft.peer.PeerIdentity;
-import dev.portolan.daemon.node.RenewingNodeCredentials;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -21,7 +19,6 @@ import dev.portolan.model.resource.WriteOutcome;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -56,23 +53,7 @@ final class StoreWatchLatency {
     private StoreWatchLatency() {}
 
     static List<ResultRow> measure(Path directory, boolean quick) throws Exception {
-        InstantSource clock = InstantSource.system();
-        CertificateAuthority authority = CertificateAuthority.inMemory("benchmark", clock);
-        try (LocalControlCluster cluster =
-                LocalControlCluster.start(
-                        3,
-                        directory,
-                        clock,
-                        (message, cause) -> {
-                            throw new IllegalStateException(message, cause);
-                        },
-                        options ->
-                                options.withCredentials(
-                                        new RenewingNodeCredentials(
-                                                authority,
-                                                new PeerIdentity(
-                                                        options.cluster(), options.nodeId()),
-                                                clock)))) {
+        try (LocalControlCluster cluster = InProcessCluster.start(3, directory)) {
             cluster.awaitReady(TIMEOUT);
             ControlNode leader = BenchmarkPoller.until(TIMEOUT, "a leader", cluster::leader);
             ControlNode follower =

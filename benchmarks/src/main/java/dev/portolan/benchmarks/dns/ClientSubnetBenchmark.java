@@ -25,21 +25,14 @@ final class ClientSubnetBenchmark {
         var withEcs = new UdpLoadGenerator(queries());
         DnsServerProcess portolan = servers.policy();
         var _ = withEcs.run(portolan.ports().plain(), timing.warmUp());
+        InterleavedRounds.Load load =
+                (server, duration) ->
+                        (server.equals(portolan) ? withEcs : withoutEcs)
+                                .run(server.ports().plain(), duration);
+        String label = "UDP, the best 2 of 3 addresses for the client's network, as a share of ";
         return List.of(
-                InterleavedRounds.run(
-                                timing.rounds(),
-                                timing.roundDuration(),
-                                (server, duration) ->
-                                        (server.equals(portolan) ? withEcs : withoutEcs)
-                                                .run(server.ports().plain(), duration),
-                                portolan,
-                                servers.nsd())
-                        .throughputRow(
-                                "UDP, the best 2 of 3 addresses for the client's network, as a"
-                                        + " share of ",
-                                portolan,
-                                servers.nsd(),
-                                GOAL_RATIO));
+                InterleavedRounds.run(timing, load, portolan, servers.nsd())
+                        .throughputRow(label, portolan, servers.nsd(), GOAL_RATIO));
     }
 
     /** Builds one query per message ID. A quarter of them come from a member cluster's network. */

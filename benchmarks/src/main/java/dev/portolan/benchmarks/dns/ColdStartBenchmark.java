@@ -87,10 +87,7 @@ final class ColdStartBenchmark {
     }
 
     private static List<String> command(Path directory, Path corefile) {
-        return List.of(
-                "env",
-                "PORTOLAN_BUILD=never",
-                "./portolan",
+        return DaemonLauncher.command(
                 "dns",
                 "--corefile=" + corefile,
                 "--kubeconfig=" + directory.resolve("cold.kubeconfig"),

@@ -1,6 +1,5 @@
 package dev.portolan.benchmarks.dns;
 
-import dev.portolan.benchmarks.BenchmarkPoller;
 import dev.portolan.benchmarks.BenchmarkTool;
 import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.control.engines.LocalPorts;
@@ -201,13 +200,8 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process)
         ChildProcess process = ChildProcess.start(name, command, directory);
         try {
             var _ =
-                    BenchmarkPoller.until(
-                            STARTUP_TIMEOUT,
-                            "a response from " + name,
-                            () -> {
-                                process.requireAlive();
-                                return probe(ports.plain());
-                            });
+                    process.await(
+                            STARTUP_TIMEOUT, "a response from " + name, () -> probe(ports.plain()));
             pin(process.pid(), SERVER_CORE);
             return new DnsServerProcess(name, ports, process);
         } catch (IOException | RuntimeException e) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.ToDoubleBiFunction;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -46,6 +47,11 @@ record InterleavedRounds(Map<String, List<RoundResult>> results) {
         return new InterleavedRounds(results);
     }
 
+    static InterleavedRounds run(RoundTiming timing, Load load, DnsServerProcess... servers)
+            throws IOException {
+        return run(timing.rounds(), timing.roundDuration(), load, servers);
+    }
+
     static RoundResult runRound(DnsServerProcess server, Duration duration, Load load)
             throws IOException {
         Duration before = server.process().cpuTime();
@@ -76,21 +82,17 @@ record InterleavedRounds(Map<String, List<RoundResult>> results) {
                 (portolanRound, peerRound) -> peerRound.cpuMicros() / portolanRound.cpuMicros());
     }
 
-    private interface Ratio {
-        double of(RoundResult portolan, RoundResult peer);
-    }
-
     private ResultRow row(
             String label,
             DnsServerProcess portolan,
             DnsServerProcess peer,
             double goalRatio,
-            Ratio ratio) {
+            ToDoubleBiFunction<RoundResult, RoundResult> ratio) {
         List<RoundResult> portolanRounds = resultsOf(portolan);
         List<RoundResult> peerRounds = resultsOf(peer);
         List<Double> ratios = new ArrayList<>();
         for (int i = 0; i < portolanRounds.size(); i++) {
-            ratios.add(ratio.of(portolanRounds.get(i), peerRounds.get(i)));
+            ratios.add(ratio.applyAsDouble(portolanRounds.get(i), peerRounds.get(i)));
         }
         return ResultRow.atLeast(
                         label + peer.name(), median(ratios, value -> value), "x", goalRatio)

@@ -59,22 +59,11 @@ public final class ResolverSuite implements BenchmarkSuite {
             Files.writeString(
                     directory.resolve("zone"),
                     ComparedDnsServers.zoneFile() + "*.upstream A 192.0.2.1\n");
+            List<String> coreDnsCommand = List.of(BenchmarkTool.COREDNS.executable());
             try (var upstream = DnsServerProcess.startUpstream(directory);
-                    var coreDns =
-                            start(
-                                    "CoreDNS",
-                                    directory,
-                                    upstream,
-                                    BenchmarkTool.COREDNS.executable());
+                    var coreDns = start("CoreDNS", directory, upstream, coreDnsCommand);
                     var portolan =
-                            start(
-                                    "portolan",
-                                    directory,
-                                    upstream,
-                                    "env",
-                                    "PORTOLAN_BUILD=never",
-                                    "./portolan",
-                                    "dns")) {
+                            start("portolan", directory, upstream, DaemonLauncher.command("dns"))) {
                 DnsServerProcess.pinLoadGenerator();
                 new Comparison(directory, portolan, coreDns, quick).measure(rows);
             } finally {
@@ -85,19 +74,14 @@ public final class ResolverSuite implements BenchmarkSuite {
 
     /** Pins the server from its start, so that its runtime sizes itself for one core. */
     private static DnsServerProcess start(
-            String name, Path directory, DnsServerProcess upstream, String... program)
+            String name, Path directory, DnsServerProcess upstream, List<String> program)
             throws IOException {
         var ports = DnsServerProcess.ListenPorts.findFree();
-        Path corefile =
-                Files.writeString(
-                        directory.resolve(name + ".Corefile"),
-                        corefile(
-                                ports.plain(),
-                                directory.resolve("zone"),
-                                upstream.ports().plain()));
+        String text = corefile(ports.plain(), directory.resolve("zone"), upstream.ports().plain());
+        Path corefile = Files.writeString(directory.resolve(name + ".Corefile"), text);
         List<String> command =
                 new ArrayList<>(List.of("taskset", "-c", "" + DnsServerProcess.SERVER_CORE));
-        command.addAll(List.of(program));
+        command.addAll(program);
         command.addAll(List.of("-conf", corefile.toString()));
         return DnsServerProcess.start(name, ports, command, directory);
     }
@@ -148,8 +132,7 @@ public final class ResolverSuite implements BenchmarkSuite {
                 var _ = load.run(portolan, timing.roundDuration());
             }
             var _ = load.run(coreDns, timing.roundDuration());
-            return InterleavedRounds.run(
-                            timing.rounds(), timing.roundDuration(), load, portolan, coreDns)
+            return InterleavedRounds.run(timing, load, portolan, coreDns)
                     .throughputRow(label + ", as a multiple of ", portolan, coreDns, goal);
         }
 

@@ -14,4 +14,9 @@ record RoundTiming(Duration warmUp, Duration roundDuration, int rounds) {
                 ? new RoundTiming(Duration.ofSeconds(1), Duration.ofMillis(500), 1)
                 : new RoundTiming(Duration.ofSeconds(15), Duration.ofSeconds(2), 5);
     }
+
+    RoundTiming stretched(int warmUpFactor, int roundFactor) {
+        return new RoundTiming(
+                warmUp.multipliedBy(warmUpFactor), roundDuration.multipliedBy(roundFactor), rounds);
+    }
 }

@@ -34,39 +34,24 @@ final class StreamTransportComparison {
                 (server, duration) -> dnsperf.run("tcp", server.ports().plain(), duration);
         InterleavedRounds.Load tls =
                 (server, duration) -> dnsperf.run("dot", server.ports().tls(), duration);
+        String tcpLabel = "TCP, pipelined, as a multiple of ";
         rows.accept(
                 compare(timing, tcp, portolan, servers.knot())
-                        .throughputRow(
-                                "TCP, pipelined, as a multiple of ", portolan, servers.knot(), 4));
-        var tlsTiming =
-                new RoundTiming(
-                        timing.warmUp().multipliedBy(2),
-                        timing.roundDuration().multipliedBy(TLS_ROUND_FACTOR),
-                        timing.rounds());
+                        .throughputRow(tcpLabel, portolan, servers.knot(), 4));
+        var tlsTiming = timing.stretched(2, TLS_ROUND_FACTOR);
+        String tlsLabel = "TLS, pipelined, as a multiple of ";
         rows.accept(
                 compare(tlsTiming, tls, portolan, servers.nsd())
-                        .throughputRow(
-                                "TLS, pipelined, as a multiple of ", portolan, servers.nsd(), 3));
+                        .throughputRow(tlsLabel, portolan, servers.nsd(), 3));
+        String handshakeLabel = "TLS handshakes per CPU-second, as a multiple of ";
         rows.accept(
                 compare(timing, HandshakeLoadGenerator::runTls, portolan, servers.bind())
-                        .cpuEfficiencyRow(
-                                "TLS handshakes per CPU-second, as a multiple of ",
-                                portolan,
-                                servers.bind(),
-                                1));
-        var httpsTiming =
-                new RoundTiming(
-                        timing.warmUp().multipliedBy(HTTPS_WARM_UP_FACTOR),
-                        timing.roundDuration(),
-                        timing.rounds());
+                        .cpuEfficiencyRow(handshakeLabel, portolan, servers.bind(), 1));
+        var httpsTiming = timing.stretched(HTTPS_WARM_UP_FACTOR, 1);
+        String httpsLabel = "HTTPS connections with one query, per CPU-second, as a multiple of ";
         rows.accept(
                 compare(httpsTiming, HandshakeLoadGenerator::runHttps, portolan, servers.bind())
-                        .cpuEfficiencyRow(
-                                "HTTPS connections with one query, per CPU-second, as a multiple of"
-                                        + " ",
-                                portolan,
-                                servers.bind(),
-                                1));
+                        .cpuEfficiencyRow(httpsLabel, portolan, servers.bind(), 1));
     }
 
     private static InterleavedRounds compare(
@@ -76,6 +61,6 @@ final class StreamTransportComparison {
             DnsServerProcess peer)
             throws IOException {
         var _ = load.run(portolan, timing.warmUp());
-        return InterleavedRounds.run(timing.rounds(), timing.roundDuration(), load, portolan, peer);
+        return InterleavedRounds.run(timing, load, portolan, peer);
     }
 }

@@ -50,12 +50,9 @@ final class UdpEchoComparison {
             throws IOException {
         RoundTiming timing = RoundTiming.of(quick);
         var generator = new UdpLoadGenerator();
-        return InterleavedRounds.run(
-                        timing.rounds(),
-                        timing.roundDuration(),
-                        (server, duration) -> generator.run(server.ports().plain(), duration),
-                        portolan,
-                        echo)
+        InterleavedRounds.Load load =
+                (server, duration) -> generator.run(server.ports().plain(), duration);
+        return InterleavedRounds.run(timing, load, portolan, echo)
                 .throughputRow(
                         "UDP, names from a file, as a share of ", portolan, echo, GOAL_RATIO);
     }

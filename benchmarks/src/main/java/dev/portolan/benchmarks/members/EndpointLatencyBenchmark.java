@@ -70,7 +70,7 @@ final class EndpointLatencyBenchmark {
 
     private WatchStopwatch watchForEndpoint(int number) {
         String address = address(number);
-        return WatchStopwatch.start(
+        return new WatchStopwatch(
                 fixture.controlStore(),
                 ResourceType.MEMBER_SERVICES,
                 "a MemberService with the endpoint " + address,

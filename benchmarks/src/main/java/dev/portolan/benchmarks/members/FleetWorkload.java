@@ -76,7 +76,7 @@ record FleetWorkload(BenchmarkDaemon daemon, String name) {
 
     /** Watches a member for a copy that has the image tag and meets the condition. */
     WatchStopwatch watch(SimulatedCluster member, String tag, Predicate<Document> condition) {
-        return WatchStopwatch.start(
+        return new WatchStopwatch(
                 member.store(),
                 ResourceType.DEPLOYMENTS,
                 name + ":" + tag + " in " + member.name(),

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Adds two nodes to a single one, kills it, and edits a Deployment through a survivor. The new
@@ -101,16 +102,11 @@ record LeaderLoss(DaemonLauncher launcher, BenchmarkDaemon leader, List<BareMemb
                         .require("event=grpc-started url=\\S+:(\\d+)")
                         .group(1);
         List<String> command =
-                new ArrayList<>(
-                        List.of(
-                                "env",
-                                "PORTOLAN_BUILD=never",
-                                "./portolan",
-                                "nodes",
-                                "--kubeconfig=" + launcher.kubeconfig(),
-                                "--grpc-port=" + grpcPort));
-        command.addAll(List.of(arguments));
-        return ToolOutput.of(command);
+                DaemonLauncher.command(
+                        "nodes",
+                        "--kubeconfig=" + launcher.kubeconfig(),
+                        "--grpc-port=" + grpcPort);
+        return ToolOutput.of(Stream.concat(command.stream(), Stream.of(arguments)).toList());
     }
 
     private static void awaitIdle(List<BenchmarkDaemon> daemons) throws InterruptedException {

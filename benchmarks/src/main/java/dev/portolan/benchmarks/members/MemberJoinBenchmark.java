@@ -39,7 +39,7 @@ final class MemberJoinBenchmark {
     private double measureJoin(int number) throws Exception {
         double millis;
         try (WatchStopwatch ready =
-                WatchStopwatch.start(
+                new WatchStopwatch(
                         fixture.controlStore(),
                         ResourceType.MEMBER_CLUSTERS,
                         "the member to become Ready with all nodes and pods",

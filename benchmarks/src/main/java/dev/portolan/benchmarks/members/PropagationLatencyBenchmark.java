@@ -30,7 +30,7 @@ final class PropagationLatencyBenchmark {
 
     LatencySamples measure(int count) throws Exception {
         try (WatchStopwatch joined =
-                WatchStopwatch.start(
+                new WatchStopwatch(
                         fixture.controlStore(),
                         ResourceType.MEMBER_CLUSTERS,
                         "the member to become Ready",
@@ -48,7 +48,7 @@ final class PropagationLatencyBenchmark {
                 fixture.controlStore(), ResourceType.DEPLOYMENTS, deployment(name));
         Thread.sleep(random.nextInt(MAX_JITTER_MILLIS));
         try (WatchStopwatch applied =
-                WatchStopwatch.start(
+                new WatchStopwatch(
                         fixture.memberStore(),
                         ResourceType.DEPLOYMENTS,
                         "Deployment " + name + " in the member",

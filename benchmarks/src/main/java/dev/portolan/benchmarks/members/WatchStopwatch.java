@@ -22,26 +22,18 @@ final class WatchStopwatch implements AutoCloseable {
     private final ResourceStore.Subscription watch;
     private final String description;
 
-    private WatchStopwatch(
+    /**
+     * Starts watching at the current revision.
+     *
+     * @param description the awaited event, for the timeout message
+     */
+    WatchStopwatch(
             ResourceStore store,
             ResourceType type,
             String description,
             Predicate<StoredObject> condition) {
         this.description = description;
         watch = store.watch(List.of(type), Namespace.NONE, store.revision(), listener(condition));
-    }
-
-    /**
-     * Starts watching at the current revision.
-     *
-     * @param description the awaited event, for the timeout message
-     */
-    static WatchStopwatch start(
-            ResourceStore store,
-            ResourceType type,
-            String description,
-            Predicate<StoredObject> condition) {
-        return new WatchStopwatch(store, type, description, condition);
     }
 
     private WatchListener listener(Predicate<StoredObject> condition) {
@@ -72,12 +64,9 @@ final class WatchStopwatch implements AutoCloseable {
             return (matchedAtNanos.get(timeout.toMillis(), TimeUnit.MILLISECONDS) - startNanos)
                     / 1e6;
         } catch (TimeoutException e) {
-            TimeoutException described =
-                    new TimeoutException(
-                            "timed out after "
-                                    + timeout.toSeconds()
-                                    + " s waiting for "
-                                    + description);
+            String message =
+                    "timed out after " + timeout.toSeconds() + " s waiting for " + description;
+            var described = new TimeoutException(message);
             described.initCause(e);
             throw described;
         }

@@ -8,6 +8,7 @@ import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.placement.ReservedCapacity;
+import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.rebalance.RebalanceBudget;
 import dev.portolan.model.rebalance.RebalanceProposal;
 import dev.portolan.model.workload.Workload;
@@ -69,12 +70,11 @@ public final class PlacementQualityEvaluator {
         }
         Map<Integer, Plan> improved = new BatchOptimizer<>(tentative).improve(plans);
         int[][] allocation = new int[order.length][tentative.names.size()];
-        improved.forEach((workload, plan) ->
-                plan.clusters()
-                        .forEach(assignment ->
-                                allocation[workload][
-                                                tentative.names.indexOf(assignment.cluster())] =
-                                        assignment.replicas()));
+        improved.forEach((workload, plan) -> {
+            for (ClusterReplicas share : plan.clusters()) {
+                allocation[workload][tentative.names.indexOf(share.cluster())] = share.replicas();
+            }
+        });
         return allocation;
     }
 
@@ -101,15 +101,7 @@ public final class PlacementQualityEvaluator {
 
         @Override
         public Plan decide(Integer workload) {
-            FleetView view =
-                    new FleetView(
-                            emptyFleet.basedOn(),
-                            emptyFleet.members(),
-                            List.of(reserved),
-                            emptyFleet.services(),
-                            emptyFleet.callers(),
-                            emptyFleet.relatedWorkloads());
-            return scheduler.decide(view, federation.requests().get(workload), NOW);
+            return scheduler.decide(viewWith(reserved), federation.requests().get(workload), NOW);
         }
 
         @Override
@@ -136,10 +128,7 @@ public final class PlacementQualityEvaluator {
                 int c = names.indexOf(assignment.cluster());
                 var requested =
                         plan.workload().request().times((long) sign * assignment.replicas());
-                reserved[c] =
-                        new ReservedCapacity(
-                                reserved[c].pending().plus(requested),
-                                reserved[c].total().plus(requested));
+                reserved[c] = plus(reserved[c], requested);
             }
         }
     }
@@ -154,23 +143,11 @@ public final class PlacementQualityEvaluator {
             placed.add(request.withCurrent(Optional.of(placement(request, allocation[w]))));
             for (int c = 0; c < reserved.length; c++) {
                 var requested = request.workload().request().times(allocation[w][c]);
-                reserved[c] =
-                        new ReservedCapacity(
-                                reserved[c].pending().plus(requested),
-                                reserved[c].total().plus(requested));
+                reserved[c] = plus(reserved[c], requested);
             }
         }
-        FleetView emptyFleet = federation.view();
-        FleetView view =
-                new FleetView(
-                        emptyFleet.basedOn(),
-                        emptyFleet.members(),
-                        List.of(reserved),
-                        emptyFleet.services(),
-                        emptyFleet.callers(),
-                        emptyFleet.relatedWorkloads());
         return new Rebalancer(SchedulerProfile.standard(), SEED, steps)
-                .propose(view, placed, RebalanceBudget.UNLIMITED, NOW);
+                .propose(viewWith(reserved), placed, RebalanceBudget.UNLIMITED, NOW);
     }
 
     private Placement placement(PlacementRequest request, int[] share) {
@@ -197,5 +174,21 @@ public final class PlacementQualityEvaluator {
                         NOW,
                         0),
                 Placement.Status.EMPTY);
+    }
+
+    private FleetView viewWith(ReservedCapacity[] reserved) {
+        FleetView empty = federation.view();
+        return new FleetView(
+                empty.basedOn(),
+                empty.members(),
+                List.of(reserved),
+                empty.services(),
+                empty.callers(),
+                empty.relatedWorkloads());
+    }
+
+    private static ReservedCapacity plus(ReservedCapacity reserved, ResourceVector requested) {
+        return new ReservedCapacity(
+                reserved.pending().plus(requested), reserved.total().plus(requested));
     }
 }

@@ -14,6 +14,7 @@ import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.Kubeconfig;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.benchmarks.BenchmarkPoller;
+import dev.portolan.benchmarks.InProcessCluster;
 import dev.portolan.benchmarks.LoadGenerator;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.benchmarks.ScratchDirectory;
@@ -21,8 +22,6 @@ import dev.portolan.cli.client.GrpcCaller;
 import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.control.engines.ControlNode;
 import dev.portolan.control.engines.LocalControlCluster;
-import dev.portolan.control.raft.peer.PeerIdentity;
-import dev.portolan.daemon.node.RenewingNodeCredentials;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.placement.Placement;
@@ -88,25 +87,7 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
     private SchedulingLoopBenchmark(int nodes, int clusters) throws Exception {
         fleet = new GeneratedFleet(clusters);
         members = fleet.members();
-        CertificateAuthority authority = CertificateAuthority.inMemory("bench", clock);
-        cluster =
-                LocalControlCluster.start(
-                        nodes,
-                        directory.path(),
-                        clock,
-                        (description, cause) -> {
-                            throw new IllegalStateException(description, cause);
-                        },
-                        options ->
-                                nodes == 1
-                                        ? options
-                                        : options.withCredentials(
-                                                new RenewingNodeCredentials(
-                                                        authority,
-                                                        new PeerIdentity(
-                                                                options.cluster(),
-                                                                options.nodeId()),
-                                                        clock)));
+        cluster = InProcessCluster.start(nodes, directory.path());
         cluster.awaitReady(TIMEOUT);
         new SystemObjectInitializer(store(), clock, RandomGenerator.getDefault())
                 .ensureNamespaces(List.of("default", SHOP.name(), WARM_UP.name()));
