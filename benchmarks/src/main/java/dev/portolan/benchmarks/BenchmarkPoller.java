@@ -23,12 +23,9 @@ public final class BenchmarkPoller {
     /** Polls until the condition holds. */
     public static void untilTrue(
             Duration timeout, Duration interval, String description, BooleanSupplier condition) {
-        var _ =
-                until(
-                        timeout,
-                        interval,
-                        description,
-                        () -> Optional.of(condition.getAsBoolean()).filter(holds -> holds));
+        Supplier<Optional<Boolean>> probe =
+                () -> Optional.of(condition.getAsBoolean()).filter(holds -> holds);
+        var _ = until(timeout, interval, description, probe);
     }
 
     /** Polls at the given interval, for probes that are expensive. */

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The external programs that benchmarks run, each with its Debian package. */
@@ -45,15 +44,10 @@ public enum BenchmarkTool {
         if (missing.isEmpty()) {
             return Optional.empty();
         }
+        String programs = String.join(", ", Lists.transform(missing, BenchmarkTool::program));
+        String packages = String.join(" ", Lists.transform(missing, tool -> tool.debianPackage));
         return Optional.of(
-                "cannot find %s. On Debian, run: apt-get install %s"
-                        .formatted(
-                                missing.stream()
-                                        .map(BenchmarkTool::program)
-                                        .collect(Collectors.joining(", ")),
-                                missing.stream()
-                                        .map(tool -> tool.debianPackage)
-                                        .collect(Collectors.joining(" "))));
+                "cannot find %s. On Debian, run: apt-get install %s".formatted(programs, packages));
     }
 
     /** Returns the path of the program, or its bare name if it is not installed. */

@@ -33,25 +33,23 @@ public record KubeApiserverProcess(
                         directory.resolve("kube-tokens"), token + ",admin,admin,system:masters\n");
         String name = "kube-" + port;
         Path signingKey = directory.resolve("pki").resolve("ca.key");
-        ChildProcess process =
-                ChildProcess.start(
-                        name,
-                        List.of(
-                                BenchmarkTool.KUBE_APISERVER.executable(),
-                                "--etcd-servers=" + etcd.endpoints().getFirst(),
-                                "--etcd-prefix=/" + name,
-                                "--bind-address=127.0.0.1",
-                                "--advertise-address=127.0.0.1",
-                                "--secure-port=" + port,
-                                "--cert-dir=" + directory.resolve(name),
-                                "--token-auth-file=" + tokens,
-                                "--authorization-mode=RBAC",
-                                "--service-account-key-file=" + signingKey.resolveSibling("ca.crt"),
-                                "--service-account-signing-key-file=" + signingKey,
-                                "--service-account-issuer=https://kubernetes.default.svc",
-                                "--service-cluster-ip-range=10.96.0.0/16",
-                                "--endpoint-reconciler-type=none"),
-                        directory);
+        List<String> command =
+                List.of(
+                        BenchmarkTool.KUBE_APISERVER.executable(),
+                        "--etcd-servers=" + etcd.endpoints().getFirst(),
+                        "--etcd-prefix=/" + name,
+                        "--bind-address=127.0.0.1",
+                        "--advertise-address=127.0.0.1",
+                        "--secure-port=" + port,
+                        "--cert-dir=" + directory.resolve(name),
+                        "--token-auth-file=" + tokens,
+                        "--authorization-mode=RBAC",
+                        "--service-account-key-file=" + signingKey.resolveSibling("ca.crt"),
+                        "--service-account-signing-key-file=" + signingKey,
+                        "--service-account-issuer=https://kubernetes.default.svc",
+                        "--service-cluster-ip-range=10.96.0.0/16",
+                        "--endpoint-reconciler-type=none");
+        ChildProcess process = ChildProcess.start(name, command, directory);
         String url = "https://127.0.0.1:" + port;
         Kubeconfig kubeconfig =
                 process.await(

@@ -64,12 +64,8 @@ public final class LoadGenerator {
     public static Result saturate(
             int workers, Duration warmUp, Duration duration, Operation operation)
             throws InterruptedException, ExecutionException {
-        return run(
-                workers,
-                warmUp,
-                duration,
-                operation,
-                (worker, iteration, start) -> System.nanoTime());
+        Schedule immediately = (worker, iteration, start) -> System.nanoTime();
+        return run(workers, warmUp, duration, operation, immediately);
     }
 
     /**
@@ -83,13 +79,10 @@ public final class LoadGenerator {
             double perSecond, int workers, Duration warmUp, Duration duration, Operation operation)
             throws InterruptedException, ExecutionException {
         double intervalNanos = 1e9 * workers / perSecond;
-        return run(
-                workers,
-                warmUp,
-                duration,
-                operation,
+        Schedule paced =
                 (worker, iteration, start) ->
-                        start + (long) (intervalNanos * (iteration + (double) worker / workers)));
+                        start + (long) (intervalNanos * (iteration + (double) worker / workers));
+        return run(workers, warmUp, duration, operation, paced);
     }
 
     /** The scheduled start of each operation, on the {@link System#nanoTime} clock. */

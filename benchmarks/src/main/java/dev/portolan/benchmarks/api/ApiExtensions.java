@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * The extensions that both servers have during {@link ApiSuite}: the three example admission
@@ -67,23 +66,15 @@ final class ApiExtensions {
         server.create(ADMISSION + "validatingwebhookconfigurations", WEBHOOK);
         String allowed = SampleKind.DEPLOYMENT.manifest("probe");
         String refused = allowed.replace("registry.k8s.io", "registry.example.com");
-        var _ =
-                BenchmarkPoller.until(
-                        Duration.ofMinutes(1),
-                        "the admission policies",
-                        () ->
-                                Optional.of(dryRun(server, refused))
-                                        .filter(status ->
-                                                status == 403 && dryRun(server, allowed) == 201));
+        BenchmarkPoller.untilTrue(
+                Duration.ofMinutes(1),
+                Duration.ofMillis(50),
+                "the admission policies",
+                () -> dryRun(server, refused) == 403 && dryRun(server, allowed) == 201);
     }
 
     private static int dryRun(MeasuredServer server, String deployment) {
-        return server.api()
-                .send(
-                        "POST",
-                        SampleKind.DEPLOYMENT.collection("default") + "?dryRun=All",
-                        "application/json",
-                        deployment)
-                .status();
+        String path = SampleKind.DEPLOYMENT.collection("default") + "?dryRun=All";
+        return server.api().send("POST", path, "application/json", deployment).status();
     }
 }

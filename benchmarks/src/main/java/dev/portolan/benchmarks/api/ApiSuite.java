@@ -129,16 +129,10 @@ public final class ApiSuite implements BenchmarkSuite {
             throws IOException {
         for (SampleKind kind : SampleKind.values()) {
             String collection = kind.collection(kind == SampleKind.DEPLOYMENT ? "n4" : "n0");
-            rows.accept(
-                    comparison.measure(
-                            "GET of a " + kind.kind(),
-                            GOAL_GET_RATIO,
-                            Wrk.reads(collection + "/o1")));
-            rows.accept(
-                    comparison.measure(
-                            "LIST of 1,000 %ss".formatted(kind.kind()),
-                            GOAL_LIST_RATIO,
-                            Wrk.reads(collection)));
+            RateComparison.Load get = Wrk.reads(collection + "/o1");
+            rows.accept(comparison.measure("GET of a " + kind.kind(), GOAL_GET_RATIO, get));
+            String list = "LIST of 1,000 %ss".formatted(kind.kind());
+            rows.accept(comparison.measure(list, GOAL_LIST_RATIO, Wrk.reads(collection)));
         }
     }
 
@@ -146,11 +140,8 @@ public final class ApiSuite implements BenchmarkSuite {
             RateComparison comparison, Path directory, Consumer<ResultRow> rows)
             throws IOException {
         for (SampleKind kind : SampleKind.values()) {
-            rows.accept(
-                    comparison.measure(
-                            "create of a " + kind.kind(),
-                            GOAL_CREATE_RATIO,
-                            Wrk.creates(kind, "default", directory)));
+            RateComparison.Load load = Wrk.creates(kind, "default", directory);
+            rows.accept(comparison.measure("create of a " + kind.kind(), GOAL_CREATE_RATIO, load));
         }
     }
 

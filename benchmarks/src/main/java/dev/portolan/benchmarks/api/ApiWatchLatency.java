@@ -2,6 +2,8 @@ package dev.portolan.benchmarks.api;
 
 import com.google.common.math.Quantiles;
 
+import dev.portolan.benchmarks.LoadGenerator;
+
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -19,7 +21,6 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * A benchmark of the delay from the start of a write to its event at each of many watchers. The
@@ -129,9 +130,7 @@ final class ApiWatchLatency {
         long startNanos = System.nanoTime();
         for (int i = 0; i < writtenAtNanos.length; i++) {
             writtenAtNanos[i] = startNanos + TimeUnit.SECONDS.toNanos(i) / WRITES_PER_SECOND;
-            while (System.nanoTime() < writtenAtNanos[i]) {
-                LockSupport.parkNanos(writtenAtNanos[i] - System.nanoTime());
-            }
+            LoadGenerator.sleepUntil(writtenAtNanos[i]);
             server.create(collection, SampleKind.CONFIG_MAP.manifest("w" + i));
         }
     }

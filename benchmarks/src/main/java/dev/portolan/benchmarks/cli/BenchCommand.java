@@ -41,7 +41,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 
 /**
  * The command {@code portolan bench AREA}. It runs one suite, prints and saves the report, and
@@ -99,19 +98,13 @@ public final class BenchCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         PrintWriter out = spec.commandLine().getOut();
-        BenchmarkSuite suite =
-                SUITES.stream()
-                        .filter(candidate -> candidate.name().equals(area))
-                        .findFirst()
-                        .orElseThrow(() ->
-                                new CommandLine.ParameterException(
-                                        spec.commandLine(),
-                                        "unknown area \""
-                                                + area
-                                                + "\"; choose one of "
-                                                + SUITES.stream()
-                                                        .map(BenchmarkSuite::name)
-                                                        .collect(Collectors.joining(", "))));
+        List<String> areas = SUITES.stream().map(BenchmarkSuite::name).toList();
+        if (!areas.contains(area)) {
+            throw new CommandLine.ParameterException(
+                    spec.commandLine(),
+                    "unknown area \"" + area + "\"; choose one of " + String.join(", ", areas));
+        }
+        BenchmarkSuite suite = SUITES.get(areas.indexOf(area));
         Optional<String> missing = BenchmarkTool.describeMissing(suite.requiredTools());
         if (missing.isPresent()) {
             spec.commandLine().getErr().println("bench " + area + ": " + missing.get());
@@ -140,12 +133,8 @@ public final class BenchCommand implements Callable<Integer> {
 
     private Path save(BenchmarkReport report) throws IOException {
         Files.createDirectories(resultsDirectory);
-        Path file =
-                resultsDirectory.resolve(
-                        report.area()
-                                + "-"
-                                + report.startedAt().toString().replaceAll("[.Z].*|[-:]", "")
-                                + ".json");
+        String time = report.startedAt().toString().replaceAll("[.Z].*|[-:]", "");
+        Path file = resultsDirectory.resolve(report.area() + "-" + time + ".json");
         return Files.writeString(file, report.toJson());
     }
 }

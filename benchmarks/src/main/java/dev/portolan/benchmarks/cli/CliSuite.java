@@ -49,15 +49,9 @@ final class CliSuite implements BenchmarkSuite {
         try (var directory = ScratchDirectory.create("portolan-bench-cli")) {
             Path released = unpackRelease(directory.path());
             DaemonLauncher.createClassArchive("--cli");
-            try (var demo =
-                    ChildProcess.start(
-                            "demo",
-                            List.of(
-                                    "env",
-                                    "PORTOLAN_OPTS=-Djava.io.tmpdir=" + directory.path(),
-                                    "./portolan",
-                                    "demo"),
-                            directory.path())) {
+            String options = "PORTOLAN_OPTS=-Djava.io.tmpdir=" + directory.path();
+            List<String> startDemo = List.of("env", options, "./portolan", "demo");
+            try (var demo = ChildProcess.start("demo", startDemo, directory.path())) {
                 String kubeconfig = awaitKubeconfig(demo);
                 for (Launcher launcher :
                         List.of(
@@ -77,15 +71,9 @@ final class CliSuite implements BenchmarkSuite {
                 ToolOutput.of(List.of("env", "-u", "PORTOLAN_BUILD", "scripts/release"))
                         .require("(?m)^(/.*\\.tar\\.gz)$")
                         .group(1);
-        var _ =
-                ToolOutput.of(
-                        List.of(
-                                "tar",
-                                "-xf",
-                                tarball,
-                                "--strip-components=1",
-                                "-C",
-                                directory.toString()));
+        List<String> unpack =
+                List.of("tar", "-xf", tarball, "--strip-components=1", "-C", directory.toString());
+        var _ = ToolOutput.of(unpack);
         return directory.resolve("bin/portolan");
     }
 
@@ -104,19 +92,12 @@ final class CliSuite implements BenchmarkSuite {
     private static ResultRow measure(
             Launcher launcher, TimedCommand command, String kubeconfig, int runs)
             throws IOException {
+        String script = launcher.script().toString();
+        List<String> timed = List.of("bash", "-c", TIMED, kubeconfig, script, command.words());
         double[] elapsed = new double[runs];
         double[] cpu = new double[runs];
         for (int run = 0; run < runs; run++) {
-            var times =
-                    ToolOutput.of(
-                                    List.of(
-                                            "bash",
-                                            "-c",
-                                            TIMED,
-                                            kubeconfig,
-                                            launcher.script().toString(),
-                                            command.words()))
-                            .require("took (\\S+) (\\S+) (\\S+)\n$");
+            var times = ToolOutput.of(timed).require("took (\\S+) (\\S+) (\\S+)\n$");
             elapsed[run] = Double.parseDouble(times.group(1));
             cpu[run] = Double.parseDouble(times.group(2)) + Double.parseDouble(times.group(3));
         }

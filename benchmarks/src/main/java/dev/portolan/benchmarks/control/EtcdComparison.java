@@ -77,21 +77,14 @@ final class EtcdComparison {
         double maxWriteRate(Duration warmUp, Duration duration)
                 throws InterruptedException, ExecutionException {
             return LoadGenerator.measureThroughput(
-                    MAX_CLIENTS,
-                    warmUp,
-                    duration,
-                    (caller, number) -> client.put(caller, "k" + caller, VALUE));
+                    MAX_CLIENTS, warmUp, duration, client.writes(VALUE));
         }
 
         /** Writes at a fixed rate from 64 clients. */
         Result writeAtRate(double rate, Duration warmUp, Duration duration)
                 throws InterruptedException, ExecutionException {
             return LoadGenerator.runAtRate(
-                    rate,
-                    PACED_CLIENTS,
-                    warmUp,
-                    duration,
-                    (caller, number) -> client.put(caller, "k" + caller, VALUE));
+                    rate, PACED_CLIENTS, warmUp, duration, client.writes(VALUE));
         }
 
         @Override

@@ -43,16 +43,11 @@ final class FsyncComparison {
             store.write(Write.create(key, value(-1)));
             double fsyncBeforeMillis =
                     measureFsync(directory.resolve("bare"), duration).quantileMillis(0.5);
+            LoadGenerator.Operation write =
+                    (worker, number) ->
+                            store.write(new Write.Update(key, value(number), Optional.empty()));
             double writeMillis =
-                    LoadGenerator.saturate(
-                                    1,
-                                    warmUp,
-                                    duration,
-                                    (worker, number) ->
-                                            store.write(
-                                                    new Write.Update(
-                                                            key, value(number), Optional.empty())))
-                            .quantileMillis(0.5);
+                    LoadGenerator.saturate(1, warmUp, duration, write).quantileMillis(0.5);
             double fsyncAfterMillis =
                     measureFsync(directory.resolve("bare"), duration).quantileMillis(0.5);
             double fsyncMillis = (fsyncBeforeMillis + fsyncAfterMillis) / 2;

@@ -2,6 +2,7 @@ package dev.portolan.benchmarks.control;
 
 import com.google.protobuf.ByteString;
 
+import dev.portolan.benchmarks.LoadGenerator;
 import dev.portolan.benchmarks.control.kv.PutRequest;
 import dev.portolan.benchmarks.control.kv.StatusRequest;
 import dev.portolan.benchmarks.control.kv.StatusResponse;
@@ -48,15 +49,17 @@ final class KeyValueClient implements AutoCloseable {
      * @return the store's revision, which each write increments
      */
     long put(int caller, String key, ByteString value) {
-        return call(
-                        caller,
-                        KeyValueMethods.PUT,
-                        PutRequest.newBuilder()
-                                .setKey(ByteString.copyFromUtf8(key))
-                                .setValue(value)
-                                .build())
-                .getHeader()
-                .getRevision();
+        var request =
+                PutRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8(key))
+                        .setValue(value)
+                        .build();
+        return call(caller, KeyValueMethods.PUT, request).getHeader().getRevision();
+    }
+
+    /** Returns a load in which each caller overwrites a key of its own. */
+    LoadGenerator.Operation writes(ByteString value) {
+        return (caller, _) -> put(caller, "k" + caller, value);
     }
 
     /**
@@ -66,11 +69,8 @@ final class KeyValueClient implements AutoCloseable {
      */
     Optional<StatusResponse> status(boolean collectGarbage) {
         try {
-            return Optional.of(
-                    call(
-                            0,
-                            KeyValueMethods.STATUS,
-                            StatusRequest.newBuilder().setCollect(collectGarbage).build()));
+            var request = StatusRequest.newBuilder().setCollect(collectGarbage).build();
+            return Optional.of(call(0, KeyValueMethods.STATUS, request));
         } catch (StatusRuntimeException e) {
             return Optional.empty(); // The caller retries until its timeout.
         }
@@ -78,11 +78,8 @@ final class KeyValueClient implements AutoCloseable {
 
     /** Makes a Portolan node start a snapshot. */
     void triggerSnapshot() {
-        var _ =
-                call(
-                        0,
-                        KeyValueMethods.STATUS,
-                        StatusRequest.newBuilder().setSnapshot(true).build());
+        var request = StatusRequest.newBuilder().setSnapshot(true).build();
+        var _ = call(0, KeyValueMethods.STATUS, request);
     }
 
     @Override

@@ -68,15 +68,13 @@ public final class KeyValueNodeMain {
         Path dataDirectory = Path.of(arguments[1]);
         NodeName self = new NodeName(arguments[2]);
         InstantSource clock = InstantSource.system();
+        var authority = openCertificateAuthority(dataDirectory.resolveSibling("pki"));
+        var credentials =
+                new RenewingNodeCredentials(authority, new PeerIdentity(CLUSTER, self), clock);
         ControlNode node =
                 ControlNode.start(
                         ControlOptions.of(CLUSTER, self, peers, dataDirectory, clock)
-                                .withCredentials(
-                                        new RenewingNodeCredentials(
-                                                openCertificateAuthority(
-                                                        dataDirectory.resolveSibling("pki")),
-                                                new PeerIdentity(CLUSTER, self),
-                                                clock)));
+                                .withCredentials(credentials));
         EtcdApiAdapter adapter = new EtcdApiAdapter(node.store(), new AtomicLong());
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                 .directExecutor()

@@ -34,14 +34,9 @@ final class LargeStateBenchmark {
             node.awaitLeaderPort();
             double restartSeconds = (System.nanoTime() - start) / 1e9;
             String label = "%,d objects of 2 KB: ".formatted(count);
+            String heap = label + "heap, as a multiple of the data (%,.0f MB)".formatted(megabytes);
             return List.of(
-                    ResultRow.atMost(
-                            label
-                                    + "heap, as a multiple of the data (%,.0f MB)"
-                                            .formatted(megabytes),
-                            (fullHeap - emptyHeap) / megabytes,
-                            "x",
-                            2.5),
+                    ResultRow.atMost(heap, (fullHeap - emptyHeap) / megabytes, "x", 2.5),
                     ResultRow.atMost(label + "kill -9 to ready again", restartSeconds, "s", 5));
         }
     }

@@ -44,24 +44,18 @@ final class SnapshotPauseBenchmark {
             }
             Collections.sort(baselineMillis);
             Collections.sort(snapshotMillis);
-            return ResultRow.atMost(
-                            "longest write while a snapshot of %,d objects of 2 KB is taken"
-                                    .formatted(count),
-                            snapshotMillis.get(rounds / 2),
-                            "ms",
-                            50)
+            String label =
+                    "longest write while a snapshot of %,d objects of 2 KB is taken"
+                            .formatted(count);
+            return ResultRow.atMost(label, snapshotMillis.get(rounds / 2), "ms", 50)
                     .withPeer("%.3g ms without", baselineMillis.get(rounds / 2));
         }
     }
 
     private static double maxWriteMillis(KeyValueClient client, Duration duration)
             throws Exception {
-        return LoadGenerator.runAtRate(
-                        WRITES_PER_SECOND,
-                        2,
-                        Duration.ofSeconds(1),
-                        duration,
-                        (caller, number) -> client.put(caller, "k" + caller, VALUE))
+        Duration warmUp = Duration.ofSeconds(1);
+        return LoadGenerator.runAtRate(WRITES_PER_SECOND, 2, warmUp, duration, client.writes(VALUE))
                 .quantileMillis(1);
     }
 }

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -70,36 +71,26 @@ final class StoreWatchLatency {
             Duration warmUp = Duration.ofSeconds(quick ? 1 : 5);
             Duration duration = Duration.ofSeconds(quick ? 2 : 20);
             long measureFrom = System.nanoTime() + warmUp.toNanos();
+            LoadGenerator.Operation write =
+                    (worker, number) -> {
+                        var update = new Write.Update(key(worker), value(number), Optional.empty());
+                        if (leader.store().write(update) instanceof WriteOutcome.Written written) {
+                            long now = System.nanoTime();
+                            if (now > measureFrom) {
+                                acknowledged.put(written.revision().value(), now);
+                            }
+                        }
+                    };
             try (var atLeader = watch(leader, leaderArrivals);
                     var atFollower = watch(follower, followerArrivals)) {
-                LoadGenerator.runAtRate(
-                        WRITES_PER_SECOND,
-                        WRITERS,
-                        warmUp,
-                        duration,
-                        (worker, number) -> {
-                            if (leader.store()
-                                            .write(
-                                                    new Write.Update(
-                                                            key(worker),
-                                                            value(number),
-                                                            Optional.empty()))
-                                    instanceof WriteOutcome.Written written) {
-                                long now = System.nanoTime();
-                                if (now > measureFrom) {
-                                    acknowledged.put(written.revision().value(), now);
-                                }
-                            }
-                        });
+                LoadGenerator.runAtRate(WRITES_PER_SECOND, WRITERS, warmUp, duration, write);
                 for (ArrivalRecorder arrivals : List.of(leaderArrivals, followerArrivals)) {
+                    Set<Long> arrived = arrivals.nanosByRevision.keySet();
                     BenchmarkPoller.untilTrue(
                             TIMEOUT,
                             Duration.ofMillis(50),
                             "the last events",
-                            () ->
-                                    arrivals.nanosByRevision
-                                            .keySet()
-                                            .containsAll(acknowledged.keySet()));
+                            () -> arrived.containsAll(acknowledged.keySet()));
                 }
             }
             return List.of(
@@ -109,27 +100,19 @@ final class StoreWatchLatency {
     }
 
     private static ResultRow row(String location, LoadGenerator.Result lags, double goalMillis) {
-        return ResultRow.atMost(
-                "acknowledged write to watch event at "
-                        + location
-                        + ", p99, "
-                        + WRITES_PER_SECOND
-                        + " writes/s",
-                lags.quantileMillis(0.99),
-                "ms",
-                goalMillis);
+        String label =
+                "acknowledged write to watch event at %s, p99, %s writes/s"
+                        .formatted(location, WRITES_PER_SECOND);
+        return ResultRow.atMost(label, lags.quantileMillis(0.99), "ms", goalMillis);
     }
 
     private static LoadGenerator.Result lags(
             Map<Long, Long> acknowledged, ArrivalRecorder arrivalRecorder) {
         List<Long> nanos = new ArrayList<>();
-        acknowledged.forEach((revision, acknowledgedAt) ->
-                nanos.add(
-                        Math.max(
-                                0,
-                                arrivalRecorder.nanosByRevision.getOrDefault(
-                                                revision, acknowledgedAt)
-                                        - acknowledgedAt)));
+        acknowledged.forEach((revision, acknowledgedAt) -> {
+            long arrivedAt = arrivalRecorder.nanosByRevision.getOrDefault(revision, acknowledgedAt);
+            nanos.add(Math.max(0, arrivedAt - acknowledgedAt));
+        });
         return new LoadGenerator.Result(WRITES_PER_SECOND, nanos.stream().sorted().toList());
     }
 

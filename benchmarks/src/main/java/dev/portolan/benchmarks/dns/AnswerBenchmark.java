@@ -69,14 +69,12 @@ public class AnswerBenchmark {
                         new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
                         () -> Instant.EPOCH,
                         new SplittableRandom(1));
+        var input =
+                new SetupInput(
+                        block.named("portolan"), List.of(ZONE), services, new ServerContext());
         plugin =
                 new PortolanSetup("portolan", feed, ClientLocation.anywhere())
-                        .setUp(
-                                new SetupInput(
-                                        block.named("portolan"),
-                                        List.of(ZONE),
-                                        services,
-                                        new ServerContext()))
+                        .setUp(input)
                         .orElseThrow();
         var client = new InetSocketAddress(InetAddress.getLoopbackAddress(), 53_000);
         connectionInfo = new Request.ConnectionInfo(client, client, DnsTransport.UDP, "dns://:53");

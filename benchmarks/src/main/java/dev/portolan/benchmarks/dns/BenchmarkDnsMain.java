@@ -45,13 +45,10 @@ public final class BenchmarkDnsMain {
         if (List.of(arguments).contains(CHURN_ARGUMENT)) {
             EndpointChurn.runWhileFileExists(Path.of(arguments[0] + CHURN_FILE_SUFFIX), store);
         }
+        var udp = new UdpSettings(true, Optional.empty(), UNREACHABLE_RATE_LIMIT);
         DnsServer server =
                 DnsServer.start(
-                        new DnsOptions(
-                                53,
-                                "",
-                                Optional.empty(),
-                                new UdpSettings(true, Optional.empty(), UNREACHABLE_RATE_LIMIT)),
+                        new DnsOptions(53, "", Optional.empty(), udp),
                         Corefile.parse(Files.readString(Path.of(arguments[0]))),
                         CatalogListWatcher.forStore(store),
                         SyntheticKubernetesServices.source(),

@@ -98,6 +98,8 @@ final class ColdStartBenchmark {
     private static void writeKubeconfig(Path file) throws IOException {
         String authority =
                 CertificateAuthority.inMemory("benchmark", InstantSource.system()).certificatePem();
+        String encoded =
+                Base64.getEncoder().encodeToString(authority.getBytes(StandardCharsets.US_ASCII));
         Files.writeString(
                 file,
                 """
@@ -106,10 +108,7 @@ final class ColdStartBenchmark {
                 clusters: [{name: none, cluster: {server: "https://127.0.0.1:1", certificate-authority-data: %s}}]
                 users: [{name: none, user: {token: none}}]
                 """
-                        .formatted(
-                                Base64.getEncoder()
-                                        .encodeToString(
-                                                authority.getBytes(StandardCharsets.US_ASCII))));
+                        .formatted(encoded));
     }
 
     private static void writeState(Path file) throws InterruptedException {

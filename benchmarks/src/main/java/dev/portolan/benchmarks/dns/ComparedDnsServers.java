@@ -103,14 +103,11 @@ record ComparedDnsServers(
                         ns A 127.0.0.1
                         """);
         for (int i = 0; i < SyntheticServices.SERVICES; i++) {
+            String service = SyntheticServices.serviceName(i);
             for (int address = 0; address <= i % MAX_ADDRESSES; address++) {
                 zone.append(
                         "%s.bench.svc A 10.%d.%d.%d\n"
-                                .formatted(
-                                        SyntheticServices.serviceName(i),
-                                        address,
-                                        i / 250,
-                                        1 + i % 250));
+                                .formatted(service, address, i / 250, 1 + i % 250));
             }
         }
         return zone.toString();

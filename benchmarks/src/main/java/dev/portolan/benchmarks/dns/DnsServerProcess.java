@@ -185,12 +185,10 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process)
                         ports.renderConfig(corefile, directory, directory));
         List<String> arguments = new ArrayList<>(List.of(file.toString()));
         arguments.addAll(List.of(extraArguments));
-        return start(
-                name,
-                ports,
+        List<String> command =
                 ChildProcess.javaCommand(
-                        ChildProcess.RESOLVER_JVM_OPTIONS, BenchmarkDnsMain.class, arguments),
-                directory);
+                        ChildProcess.RESOLVER_JVM_OPTIONS, BenchmarkDnsMain.class, arguments);
+        return start(name, ports, command, directory);
     }
 
     /** Starts a server, waits for its first response, and pins it. */
@@ -247,16 +245,11 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process)
         ProcessHandle.of(process.pid()).stream()
                 .flatMap(ProcessHandle::descendants)
                 .forEach(child -> pids.add(child.pid()));
+        String policy = enabled ? "--rr" : "--other";
+        String priority = enabled ? "10" : "0";
         boolean succeeded = true;
         for (long pid : pids) {
-            succeeded &=
-                    run(
-                            "chrt",
-                            "-a",
-                            enabled ? "--rr" : "--other",
-                            "-p",
-                            enabled ? "10" : "0",
-                            Long.toString(pid));
+            succeeded &= run("chrt", "-a", policy, "-p", priority, Long.toString(pid));
         }
         return succeeded;
     }

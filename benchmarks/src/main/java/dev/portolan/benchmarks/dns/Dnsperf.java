@@ -52,11 +52,8 @@ record Dnsperf(Path queryFile, int outstanding, Set<String> expectedCodes) {
     }
 
     ResponseCount parse(ToolOutput output) {
-        var _ =
-                output.require(
-                        "Response codes: +(("
-                                + String.join("|", expectedCodes)
-                                + ") \\d+ \\S+ ?)+\n");
+        String codes = String.join("|", expectedCodes);
+        var _ = output.require("Response codes: +((" + codes + ") \\d+ \\S+ ?)+\n");
         return new ResponseCount(
                 (long) output.number("Queries completed: +(\\d+)"),
                 output.number("Queries per second: +([0-9.]+)"));

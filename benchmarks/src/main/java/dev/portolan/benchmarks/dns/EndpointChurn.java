@@ -69,23 +69,18 @@ final class EndpointChurn {
                 position / services % 2 == 1
                         ? ""
                         : ", {\"address\": \"10.140.0.2\", \"ready\": true}";
-        return new Write.Update(
-                key,
-                Document.parse(
-                        """
-                        {"apiVersion": "portolan.dev/v1alpha1", "kind": "MemberService",
-                         "metadata": {"namespace": "bench", "name": "%s"},
-                         "spec": {"service": "%s", "cluster": "m0", "headless": false,
-                           "ports": [{"name": "http", "protocol": "TCP", "port": 80}],
-                           "clusterIps": ["10.40.0.9"], "gatewayAddresses": ["%s"],
-                           "endpoints": [{"address": "10.140.0.1", "ready": true}%s]}}
-                        """
-                                .formatted(
-                                        key.name(),
-                                        service,
-                                        isProbe ? addressOf(nowTicks()) : "127.20.0.10",
-                                        secondEndpoint)),
-                Optional.empty());
+        String gateway = isProbe ? addressOf(nowTicks()) : "127.20.0.10";
+        String manifest =
+                """
+                {"apiVersion": "portolan.dev/v1alpha1", "kind": "MemberService",
+                 "metadata": {"namespace": "bench", "name": "%s"},
+                 "spec": {"service": "%s", "cluster": "m0", "headless": false,
+                   "ports": [{"name": "http", "protocol": "TCP", "port": 80}],
+                   "clusterIps": ["10.40.0.9"], "gatewayAddresses": ["%s"],
+                   "endpoints": [{"address": "10.140.0.1", "ready": true}%s]}}
+                """
+                        .formatted(key.name(), service, gateway, secondEndpoint);
+        return new Write.Update(key, Document.parse(manifest), Optional.empty());
     }
 
     /**

@@ -79,23 +79,19 @@ final class EndpointChurnBenchmark {
         }
         lags.sort(null);
         String changes = "%,d changes/s".formatted(EndpointChurn.PER_SECOND);
+        String throughput = "throughput as a share of that without changes, " + changes;
+        double ratio =
+                median(withChurn, RoundResult::perSecond)
+                        / median(withoutChurn, RoundResult::perSecond);
+        String medians =
+                "without" + formatMedians(withoutChurn) + "; with" + formatMedians(withChurn);
         return List.of(
                 ResultRow.atMost(
                         "change committed to change answered under full load, p99, " + changes,
                         new LoadGenerator.Result(0, lags).quantileMillis(0.99),
                         "ms",
                         GOAL_P99_MILLIS),
-                ResultRow.atLeast(
-                                "throughput as a share of that without changes, " + changes,
-                                median(withChurn, RoundResult::perSecond)
-                                        / median(withoutChurn, RoundResult::perSecond),
-                                "x",
-                                GOAL_THROUGHPUT_RATIO)
-                        .withPeer(
-                                "without"
-                                        + formatMedians(withoutChurn)
-                                        + "; with"
-                                        + formatMedians(withChurn)));
+                ResultRow.atLeast(throughput, ratio, "x", GOAL_THROUGHPUT_RATIO).withPeer(medians));
     }
 
     /** Polls the probe service, and returns the age of each change when it first appears. */

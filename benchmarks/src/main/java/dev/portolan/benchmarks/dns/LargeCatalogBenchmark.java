@@ -10,6 +10,7 @@ import dev.portolan.discovery.service.ServiceAnswer;
 import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.catalog.CatalogCacheFile;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -19,6 +20,7 @@ import dev.portolan.model.resource.StoredObject;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -166,22 +168,16 @@ final class LargeCatalogBenchmark {
     }
 
     private static Document service(ServiceName name, String cluster, int number) {
-        StringBuilder addresses = new StringBuilder();
+        List<String> addresses = new ArrayList<>();
         for (int i = 0; i <= number % 5; i++) {
-            addresses
-                    .append(i == 0 ? "\"10." : "\", \"10.")
-                    .append(i)
-                    .append('.')
-                    .append(number / 250 % 250)
-                    .append('.')
-                    .append(number % 250);
+            addresses.add("10." + i + "." + number / 250 % 250 + "." + number % 250);
         }
         return Document.parse(
                 """
                 {"metadata": {"namespace": "%s"}, "spec": {"service": "%s", "cluster": "%s",
                  "ports": [{"name": "http", "protocol": "TCP", "port": 80}], "clusterIps": ["10.4.0.9"],
-                 "gatewayAddresses": [%s"], "endpoints": [{"address": "10.140.0.1", "ready": true}]}}
+                 "gatewayAddresses": %s, "endpoints": [{"address": "10.140.0.1", "ready": true}]}}
                 """
-                        .formatted(name.namespace(), name.name(), cluster, addresses));
+                        .formatted(name.namespace(), name.name(), cluster, Json.array(addresses)));
     }
 }

@@ -41,51 +41,47 @@ final class SyntheticServices {
      */
     static void writeTo(InMemoryStore store) {
         for (int member = 0; member < MEMBERS; member++) {
-            store.write(
-                    Write.create(
-                            ResourceKey.of(ResourceType.MEMBER_CLUSTERS, "m" + member),
-                            Document.parse(
-                                    """
-                                    {"apiVersion": "portolan.dev/v1alpha1", "kind": "MemberCluster",
-                                     "metadata": {"name": "m%1$d"},
-                                     "spec": {"endpoint": "https://127.0.0.1:6443", "networks": ["127.20.%1$d.0/24"]},
-                                     "status": {"conditions": [{"type": "Ready", "status": "True", "reason": "Answers",
-                                       "message": "", "lastTransitionTime": "2026-01-01T00:00:00Z"}]}}
-                                    """
-                                            .formatted(member))));
+            create(
+                    store,
+                    ResourceKey.of(ResourceType.MEMBER_CLUSTERS, "m" + member),
+                    """
+                    {"apiVersion": "portolan.dev/v1alpha1", "kind": "MemberCluster",
+                     "metadata": {"name": "m%1$d"},
+                     "spec": {"endpoint": "https://127.0.0.1:6443", "networks": ["127.20.%1$d.0/24"]},
+                     "status": {"conditions": [{"type": "Ready", "status": "True", "reason": "Answers",
+                       "message": "", "lastTransitionTime": "2026-01-01T00:00:00Z"}]}}
+                    """
+                            .formatted(member));
         }
         for (int service = 0; service < SERVICES; service++) {
-            store.write(
-                    Write.create(
-                            new ResourceKey(
-                                    ResourceType.SERVICE_EXPORTS, NAMESPACE, serviceName(service)),
-                            Document.parse(
-                                    """
-                                    {"apiVersion": "multicluster.x-k8s.io/v1beta1", "kind": "ServiceExport",
-                                     "metadata": {"namespace": "bench", "name": "%s"}}
-                                    """
-                                            .formatted(serviceName(service)))));
+            create(
+                    store,
+                    new ResourceKey(ResourceType.SERVICE_EXPORTS, NAMESPACE, serviceName(service)),
+                    """
+                    {"apiVersion": "multicluster.x-k8s.io/v1beta1", "kind": "ServiceExport",
+                     "metadata": {"namespace": "bench", "name": "%s"}}
+                    """
+                            .formatted(serviceName(service)));
             for (int member = 0; member < MEMBERS; member++) {
                 String objectName = serviceName(service) + ".m" + member;
-                store.write(
-                        Write.create(
-                                new ResourceKey(
-                                        ResourceType.MEMBER_SERVICES, NAMESPACE, objectName),
-                                Document.parse(
-                                        """
-                                        {"apiVersion": "portolan.dev/v1alpha1", "kind": "MemberService",
-                                         "metadata": {"namespace": "bench", "name": "%1$s"},
-                                         "spec": {"service": "%2$s", "cluster": "m%3$d", "headless": false,
-                                           "ports": [{"name": "http", "protocol": "TCP", "port": 80}],
-                                           "clusterIps": ["10.4%3$d.0.9"], "gatewayAddresses": ["127.20.%3$d.10"],
-                                           "endpoints": [{"address": "10.14%3$d.0.1", "ready": true}]}}
-                                        """
-                                                .formatted(
-                                                        objectName,
-                                                        serviceName(service),
-                                                        member))));
+                create(
+                        store,
+                        new ResourceKey(ResourceType.MEMBER_SERVICES, NAMESPACE, objectName),
+                        """
+                        {"apiVersion": "portolan.dev/v1alpha1", "kind": "MemberService",
+                         "metadata": {"namespace": "bench", "name": "%1$s"},
+                         "spec": {"service": "%2$s", "cluster": "m%3$d", "headless": false,
+                           "ports": [{"name": "http", "protocol": "TCP", "port": 80}],
+                           "clusterIps": ["10.4%3$d.0.9"], "gatewayAddresses": ["127.20.%3$d.10"],
+                           "endpoints": [{"address": "10.14%3$d.0.1", "ready": true}]}}
+                        """
+                                .formatted(objectName, serviceName(service), member));
             }
         }
+    }
+
+    private static void create(InMemoryStore store, ResourceKey key, String json) {
+        store.write(Write.create(key, Document.parse(json)));
     }
 
     /** Waits, with a timeout, until the service catalog is loaded. */

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.IntStream;
 
 /**
  * Two comparisons of UDP latency.
@@ -61,20 +60,12 @@ final class UdpLatencyComparison {
         String conditions =
                 " at %,.0f queries/s over UDP".formatted(rate)
                         + (realTime ? "" : " (no real-time priority)");
+        double p999 = medianQuantile(portolanRounds, 0.999) / 1e3;
         return List.of(
                 ratioRow("median latency" + conditions, portolanRounds, nsdRounds, 0.5),
                 ratioRow("latency of 99 %" + conditions, portolanRounds, nsdRounds, 0.99),
-                ResultRow.atMost(
-                                "latency of 99.9 %" + conditions,
-                                InterleavedRounds.median(
-                                                portolanRounds, round -> quantile(round, 0.999))
-                                        / 1e3,
-                                "ms",
-                                GOAL_P999_MILLIS)
-                        .withPeer(
-                                "NSD %.2f ms",
-                                InterleavedRounds.median(nsdRounds, round -> quantile(round, 0.999))
-                                        / 1e3));
+                ResultRow.atMost("latency of 99.9 %" + conditions, p999, "ms", GOAL_P999_MILLIS)
+                        .withPeer("NSD %.2f ms", medianQuantile(nsdRounds, 0.999) / 1e3));
     }
 
     /** Sends the same queries to both servers simultaneously, for ten minutes in a full run. */
@@ -94,18 +85,12 @@ final class UdpLatencyComparison {
                         .formatted(duration.toSeconds(), STEADY_RATE);
         int[] portolanSorted = sorted(micros[0]);
         int[] echoSorted = sorted(micros[1]);
+        double p999 = quantile(sorted(excessMicros), 0.999) / 1e3;
+        double longest = quantile(sorted(excessMicros), 1) / 1e3;
         return List.of(
-                ResultRow.atMost(
-                                "latency of 99.9 %" + conditions,
-                                quantile(sorted(excessMicros), 0.999) / 1e3,
-                                "ms",
-                                GOAL_P999_MILLIS)
+                ResultRow.atMost("latency of 99.9 %" + conditions, p999, "ms", GOAL_P999_MILLIS)
                         .withPeer(describeBoth(portolanSorted, echoSorted, 0.999)),
-                ResultRow.atMost(
-                                "longest pause" + conditions,
-                                quantile(sorted(excessMicros), 1) / 1e3,
-                                "ms",
-                                GOAL_MAX_PAUSE_MILLIS)
+                ResultRow.atMost("longest pause" + conditions, longest, "ms", GOAL_MAX_PAUSE_MILLIS)
                         .withPeer(describeBoth(portolanSorted, echoSorted, 1)));
     }
 
@@ -115,31 +100,25 @@ final class UdpLatencyComparison {
      */
     static int[] excessLatency(int[] micros, int[] baseline) {
         int windowSize = (int) (STEADY_RATE * PAUSE_WINDOW.toNanos() / 1e9);
-        int[] windowMaxima =
-                IntStream.range(0, baseline.length / windowSize + 1)
-                        .map(window ->
-                                Arrays.stream(
-                                                baseline,
-                                                window * windowSize,
-                                                Math.min(
-                                                        baseline.length, (window + 1) * windowSize))
-                                        .max()
-                                        .orElse(0))
-                        .toArray();
-        return IntStream.range(0, micros.length)
-                .map(i -> {
-                    int window = i / windowSize;
-                    int nearbyMax =
-                            Math.max(
-                                    windowMaxima[window],
-                                    Math.max(
-                                            windowMaxima[Math.max(0, window - 1)],
-                                            windowMaxima[
-                                                    Math.min(
-                                                            windowMaxima.length - 1, window + 1)]));
-                    return Math.max(0, micros[i] - nearbyMax);
-                })
-                .toArray();
+        int[] windowMaxima = new int[baseline.length / windowSize + 1];
+        Arrays.setAll(
+                windowMaxima,
+                window -> max(baseline, window * windowSize, (window + 1) * windowSize));
+        int[] excess = new int[micros.length];
+        for (int i = 0; i < micros.length; i++) {
+            int window = i / windowSize;
+            excess[i] = Math.max(0, micros[i] - max(windowMaxima, window - 1, window + 2));
+        }
+        return excess;
+    }
+
+    /**
+     * Returns the maximum of a range, which is clipped to the array, or 0 if the range is empty.
+     */
+    private static int max(int[] values, int from, int to) {
+        return Arrays.stream(values, Math.max(0, from), Math.min(values.length, to))
+                .max()
+                .orElse(0);
     }
 
     private static int[] runRound(
@@ -164,9 +143,8 @@ final class UdpLatencyComparison {
 
     private static ResultRow ratioRow(
             String label, List<int[]> portolanRounds, List<int[]> nsdRounds, double fraction) {
-        double measured =
-                InterleavedRounds.median(portolanRounds, round -> quantile(round, fraction));
-        double peer = InterleavedRounds.median(nsdRounds, round -> quantile(round, fraction));
+        double measured = medianQuantile(portolanRounds, fraction);
+        double peer = medianQuantile(nsdRounds, fraction);
         return ResultRow.atMost(label + ", as a multiple of NSD", measured / peer, "x", 1)
                 .withPeer("NSD %.0f µs; portolan %.0f µs", peer, measured);
     }
@@ -179,5 +157,10 @@ final class UdpLatencyComparison {
 
     private static double quantile(int[] sorted, double fraction) {
         return sorted[(int) Math.ceil(fraction * (sorted.length - 1))];
+    }
+
+    /** Returns the median over the rounds of each round's quantile. */
+    private static double medianQuantile(List<int[]> rounds, double fraction) {
+        return InterleavedRounds.median(rounds, round -> quantile(round, fraction));
     }
 }

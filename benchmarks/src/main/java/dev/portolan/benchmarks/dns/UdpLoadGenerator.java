@@ -54,17 +54,9 @@ final class UdpLoadGenerator {
         for (int id = 0; id < QUERY_COUNT; id++) {
             int kind = random.nextInt(10);
             String name = SyntheticServices.serviceName(random.nextInt(SyntheticServices.SERVICES));
-            queries[id] =
-                    withEdns(
-                            kind == 0
-                                    ? SyntheticServices.query(
-                                            id, "missing-" + name, SyntheticServices.TYPE_A)
-                                    : SyntheticServices.query(
-                                            id,
-                                            name,
-                                            kind == 1
-                                                    ? SyntheticServices.TYPE_AAAA
-                                                    : SyntheticServices.TYPE_A));
+            String service = kind == 0 ? "missing-" + name : name;
+            int type = kind == 1 ? SyntheticServices.TYPE_AAAA : SyntheticServices.TYPE_A;
+            queries[id] = withEdns(SyntheticServices.query(id, service, type));
         }
         return queries;
     }

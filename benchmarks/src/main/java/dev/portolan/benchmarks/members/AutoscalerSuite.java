@@ -51,12 +51,10 @@ public final class AutoscalerSuite implements BenchmarkSuite {
         Duration window = Duration.ofSeconds(quick ? 15 : 60);
         var random = new Random(1);
         PodLoad load =
-                (pod, container) ->
-                        PodLoad.cpuPercent(
-                                        TARGET_PERCENT
-                                                + random.nextInt(
-                                                        -JITTER_PERCENT, JITTER_PERCENT + 1))
-                                .usage(pod, container);
+                (pod, container) -> {
+                    int jitter = random.nextInt(-JITTER_PERCENT, JITTER_PERCENT + 1);
+                    return PodLoad.cpuPercent(TARGET_PERCENT + jitter).usage(pod, container);
+                };
         members.forEach(member -> member.setPodLoad(load));
         createWorkloads(daemon, count);
         for (int i = 0; i < count; i++) {

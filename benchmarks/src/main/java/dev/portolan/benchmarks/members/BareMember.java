@@ -107,13 +107,11 @@ record BareMember(String name, KubeApiserverProcess server) implements AutoClose
     HttpClient watch(String collection, String deployment, String token, Consumer<String> listener)
             throws IOException, InterruptedException {
         HttpClient client = newClient();
-        Stream<String> lines =
-                lines(
-                        client,
-                        collection
-                                + "?watch=true&resourceVersion=0&fieldSelector=metadata.name%3D"
-                                + deployment,
-                        token);
+        String path =
+                collection
+                        + "?watch=true&resourceVersion=0&fieldSelector=metadata.name%3D"
+                        + deployment;
+        Stream<String> lines = lines(client, path, token);
         Thread.startVirtualThread(() -> {
             try {
                 lines.forEach(listener);

@@ -69,16 +69,9 @@ final class EditorRate {
                 {"metadata": {"name": "editor"}, "subjects": [{"kind": "ServiceAccount", "name": "editor", "namespace": "editors"}],
                  "roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": "edit"}}
                 """);
-        return ControlClient.require(
-                        daemon.api()
-                                .send(
-                                        "POST",
-                                        NAMESPACE + "/serviceaccounts/editor/token",
-                                        "application/json",
-                                        "{\"spec\": {}}"),
-                        "request a token")
-                .body()
-                .text("status", "token");
+        String path = NAMESPACE + "/serviceaccounts/editor/token";
+        var answer = daemon.api().send("POST", path, "application/json", "{\"spec\": {}}");
+        return ControlClient.require(answer, "request a token").body().text("status", "token");
     }
 
     /** Deletes the objects afterwards, so that the namespace stays within its quota. */
@@ -86,15 +79,13 @@ final class EditorRate {
         int before = created;
         long startNanos = System.nanoTime();
         while (System.nanoTime() - startNanos < window.toNanos()) {
+            String configMap =
+                    """
+                    {"metadata": {"name": "settings-%d"}, "data": {"mode": "fast"}}
+                    """
+                            .formatted(created++);
             ControlClient.require(
-                    client.send(
-                            "POST",
-                            NAMESPACE + "/configmaps",
-                            "application/json",
-                            """
-                            {"metadata": {"name": "settings-%d"}, "data": {"mode": "fast"}}
-                            """
-                                    .formatted(created++)),
+                    client.send("POST", NAMESPACE + "/configmaps", "application/json", configMap),
                     "create a ConfigMap");
         }
         double rate = (created - before) * 1e9 / (System.nanoTime() - startNanos);

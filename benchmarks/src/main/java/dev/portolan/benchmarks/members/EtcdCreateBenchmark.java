@@ -22,11 +22,8 @@ final class EtcdCreateBenchmark {
     static ResultRow measure(LocalEtcdCluster etcd, Path directory, boolean quick)
             throws IOException {
         var launcher = new DaemonLauncher(directory, "bench");
-        try (var daemon =
-                        BenchmarkDaemon.await(
-                                launcher,
-                                launcher.startOnEtcd(
-                                        etcd.endpoints(), DaemonLauncher.LARGE_STORAGE));
+        var process = launcher.startOnEtcd(etcd.endpoints(), DaemonLauncher.LARGE_STORAGE);
+        try (var daemon = BenchmarkDaemon.await(launcher, process);
                 var kube = KubeApiserverProcess.start(etcd, launcher)) {
             return new RateComparison(
                             new MeasuredServer(launcher.url(), launcher.adminToken(), daemon.api()),

@@ -7,6 +7,7 @@ import dev.portolan.benchmarks.BenchmarkTool;
 import dev.portolan.benchmarks.DaemonLauncher;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.benchmarks.ScratchDirectory;
+import dev.portolan.benchmarks.ToolOutput;
 import dev.portolan.control.engines.LocalEtcdCluster;
 import dev.portolan.control.engines.etcd.EtcdOptions;
 
@@ -103,14 +104,11 @@ public final class EtcdEngineSuite implements BenchmarkSuite {
         } finally {
             daemons.values().forEach(BenchmarkDaemon::close);
         }
+        double writeSeconds =
+                takeovers.stream().mapToDouble(Takeover::writeSeconds).max().orElseThrow();
         return ResultRow.atMost(
                 "kill -9 of the leader of 3 daemons on etcd to the next placement, longest of %d (to the next write: %.2f s)"
-                        .formatted(
-                                kills,
-                                takeovers.stream()
-                                        .mapToDouble(Takeover::writeSeconds)
-                                        .max()
-                                        .orElseThrow()),
+                        .formatted(kills, writeSeconds),
                 takeovers.stream().mapToDouble(Takeover::placementSeconds).max().orElseThrow(),
                 "s",
                 GOAL_TAKEOVER_SECONDS);
@@ -134,26 +132,18 @@ public final class EtcdEngineSuite implements BenchmarkSuite {
     }
 
     private static String awaitLeader(LocalEtcdCluster etcd) {
-        return BenchmarkPoller.until(
-                TIMEOUT,
-                "a leading daemon",
-                () -> {
-                    try {
-                        return Optional.of(
-                                        BenchmarkTool.ETCDCTL
-                                                .run(
-                                                        "--endpoints="
-                                                                + etcd.endpoints().getFirst(),
-                                                        "get",
-                                                        "--print-value-only",
-                                                        EtcdOptions.DEFAULT_PREFIX
-                                                                + "/leased/leader")
-                                                .text()
-                                                .strip())
-                                .filter(name -> !name.isEmpty());
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e);
-                    }
-                });
+        return BenchmarkPoller.until(TIMEOUT, "a leading daemon", () -> readLeader(etcd));
+    }
+
+    private static Optional<String> readLeader(LocalEtcdCluster etcd) {
+        String endpoint = "--endpoints=" + etcd.endpoints().getFirst();
+        String key = EtcdOptions.DEFAULT_PREFIX + "/leased/leader";
+        try {
+            ToolOutput output =
+                    BenchmarkTool.ETCDCTL.run(endpoint, "get", "--print-value-only", key);
+            return Optional.of(output.text().strip()).filter(name -> !name.isEmpty());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

@@ -55,14 +55,12 @@ record FleetWorkload(BenchmarkDaemon daemon, String name) {
 
     /** Returns once {@code kubectl rollout status} would, with a ready pod in each member. */
     void awaitRollout(int members) {
+        String path = deployments() + "/" + name;
         BenchmarkPoller.untilTrue(
                 TIMEOUT,
                 POLL_INTERVAL,
                 "the rollout of " + name,
-                () ->
-                        isRolledOut(
-                                daemon.api().find(deployments() + "/" + name).orElseThrow(),
-                                members));
+                () -> isRolledOut(daemon.api().find(path).orElseThrow(), members));
     }
 
     static boolean isRolledOut(Document deployment, int pods) {

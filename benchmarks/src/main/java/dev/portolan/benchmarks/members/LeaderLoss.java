@@ -45,30 +45,12 @@ record LeaderLoss(DaemonLauncher launcher, BenchmarkDaemon leader, List<BareMemb
                     TIMEOUT,
                     POLL_INTERVAL,
                     "a new leader",
-                    () ->
-                            followers
-                                    .getFirst()
-                                    .api()
-                                    .send(
-                                            "PATCH",
-                                            deployment,
-                                            "application/merge-patch+json",
-                                            "{\"metadata\": {\"labels\": {\"%s\": \"\"}}}"
-                                                    .formatted(MARK))
-                                    .isSuccess());
+                    () -> tryMark(followers.getFirst(), deployment));
             BenchmarkPoller.untilTrue(
                     TIMEOUT,
                     POLL_INTERVAL,
                     "the edit in all members",
-                    () ->
-                            members.stream()
-                                    .allMatch(member ->
-                                            member.server()
-                                                    .api()
-                                                    .find(deployment)
-                                                    .orElseThrow()
-                                                    .labels()
-                                                    .containsKey(MARK)));
+                    () -> allHaveMark(deployment));
             String edited = "the leader is killed, until all members have an edit";
             double seconds = (System.nanoTime() - startNanos) / 1e9;
             rows.accept(ResultRow.atMost(edited, seconds, "s", 15));
@@ -78,6 +60,19 @@ record LeaderLoss(DaemonLauncher launcher, BenchmarkDaemon leader, List<BareMemb
             double needless = (double) (writes() - writesBefore - members.size());
             rows.accept(ResultRow.atMost(rewritten, needless, "writes", 0));
         }
+    }
+
+    private static boolean tryMark(BenchmarkDaemon daemon, String deployment) {
+        String patch = "{\"metadata\": {\"labels\": {\"%s\": \"\"}}}".formatted(MARK);
+        return daemon.api()
+                .send("PATCH", deployment, "application/merge-patch+json", patch)
+                .isSuccess();
+    }
+
+    private boolean allHaveMark(String deployment) {
+        return members.stream()
+                .map(member -> member.server().api().find(deployment).orElseThrow())
+                .allMatch(copy -> copy.labels().containsKey(MARK));
     }
 
     private BenchmarkDaemon add(String name, Closer closer)

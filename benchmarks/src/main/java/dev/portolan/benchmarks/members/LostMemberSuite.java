@@ -81,14 +81,10 @@ public final class LostMemberSuite implements BenchmarkSuite {
 
     private static void setTaints(
             BenchmarkDaemon daemon, List<SimulatedCluster> members, String taints) {
+        String patch = "{\"spec\": {\"taints\": " + taints + "}}";
         for (SimulatedCluster member : members) {
             ControlClient.require(
-                    daemon.api()
-                            .send(
-                                    "PATCH",
-                                    path(member),
-                                    "application/merge-patch+json",
-                                    "{\"spec\": {\"taints\": " + taints + "}}"),
+                    daemon.api().send("PATCH", path(member), "application/merge-patch+json", patch),
                     "taint " + member.name());
         }
     }
@@ -115,24 +111,16 @@ public final class LostMemberSuite implements BenchmarkSuite {
     }
 
     static void awaitDeployments(List<SimulatedCluster> members, int count) {
-        BenchmarkPoller.until(
-                TIMEOUT,
-                POLL_INTERVAL,
-                "the last Deployment",
-                () -> Optional.of(deployments(members)).filter(found -> found == count));
+        BenchmarkPoller.untilTrue(
+                TIMEOUT, POLL_INTERVAL, "the last Deployment", () -> deployments(members) == count);
     }
 
     private static long deployments(List<SimulatedCluster> members) {
         return members.stream()
-                .flatMap(member ->
-                        member
-                                .store()
-                                .list(
-                                        ResourceType.DEPLOYMENTS,
-                                        Namespace.NONE,
-                                        ReadConsistency.LOCAL)
-                                .items()
-                                .stream())
+                .map(SimulatedCluster::store)
+                .map(store ->
+                        store.list(ResourceType.DEPLOYMENTS, Namespace.NONE, ReadConsistency.LOCAL))
+                .flatMap(listing -> listing.items().stream())
                 .map(StoredObject::key)
                 .distinct()
                 .count();

@@ -41,18 +41,16 @@ record OverrideBenchmark(BenchmarkDaemon daemon, List<SimulatedCluster> members)
         plain.awaitRollout(members.size());
         overridden.awaitRollout(members.size());
         List<Double> without = new ArrayList<>();
-        LatencySamples with =
-                LatencySamples.collect(
-                        WARM_UPS,
-                        rounds,
-                        round -> {
-                            String tag = "round-" + (WARM_UPS + round);
-                            without.add(timeChange(plain, tag, _ -> true));
-                            return timeChange(
-                                    overridden,
-                                    tag,
-                                    copy -> FleetWorkload.image(copy).startsWith("mirror."));
-                        });
+        LatencySamples.Operation changeBoth =
+                round -> {
+                    String tag = "round-" + (WARM_UPS + round);
+                    without.add(timeChange(plain, tag, _ -> true));
+                    return timeChange(
+                            overridden,
+                            tag,
+                            copy -> FleetWorkload.image(copy).startsWith("mirror."));
+                };
+        LatencySamples with = LatencySamples.collect(WARM_UPS, rounds, changeBoth);
         double baseline =
                 LatencySamples.collect(0, rounds, round -> without.get(WARM_UPS + round))
                         .quantile(0.5);

@@ -6,6 +6,7 @@ import dev.portolan.model.fixture.LabLayout;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -32,18 +33,12 @@ record RealAgentBenchmark(BenchmarkLab lab, boolean quick) {
     }
 
     private List<ResultRow> measureIdle(Duration window) throws IOException, InterruptedException {
-        long nodePid =
-                Long.parseLong(
-                        Files.readString(LabLayout.clusterDirectory("alpha").resolve("pid"))
-                                .strip());
+        Path pidFile = LabLayout.clusterDirectory("alpha").resolve("pid");
+        long nodePid = Long.parseLong(Files.readString(pidFile).strip());
         ProcessHandle agent =
                 ProcessHandle.of(nodePid).stream()
                         .flatMap(ProcessHandle::descendants)
-                        .filter(process ->
-                                process.info()
-                                        .commandLine()
-                                        .orElse("")
-                                        .contains("portolan.jar agent"))
+                        .filter(RealAgentBenchmark::isAgent)
                         .findFirst()
                         .orElseThrow(() ->
                                 new IOException(
@@ -64,14 +59,13 @@ record RealAgentBenchmark(BenchmarkLab lab, boolean quick) {
                         GOAL_CORE_PERCENT));
     }
 
+    private static boolean isAgent(ProcessHandle process) {
+        return process.info().commandLine().orElse("").contains("portolan.jar agent");
+    }
+
     private double joinMillis() throws IOException {
-        lab.run(
-                "shell",
-                "portolan",
-                "unjoin",
-                "beta",
-                "--member-kubeconfig="
-                        + LabLayout.clusterDirectory("beta").resolve("admin.kubeconfig"));
+        Path kubeconfig = LabLayout.clusterDirectory("beta").resolve("admin.kubeconfig");
+        lab.run("shell", "portolan", "unjoin", "beta", "--member-kubeconfig=" + kubeconfig);
         long startNanos = System.nanoTime();
         lab.run("join", "beta");
         return (System.nanoTime() - startNanos) / 1e6;

@@ -137,14 +137,10 @@ final class RealPropagationBenchmark {
             List<Future<Long>> arrivals = new ArrayList<>();
             for (String member : BenchmarkLab.MEMBERS) {
                 for (String collection : COLLECTIONS) {
-                    Process watch =
-                            lab.start(
-                                    "kubectl",
-                                    member,
-                                    "get",
-                                    "--raw",
-                                    collection.formatted(federatedNamespace)
-                                            + "?watch=1&resourceVersion=0&timeoutSeconds=300&labelSelector=portolan.dev/federation");
+                    String path =
+                            collection.formatted(federatedNamespace)
+                                    + "?watch=1&resourceVersion=0&timeoutSeconds=300&labelSelector=portolan.dev/federation";
+                    Process watch = lab.start("kubectl", member, "get", "--raw", path);
                     watches.add(watch);
                     arrivals.add(
                             readers.submit(() ->

@@ -31,7 +31,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -107,11 +106,11 @@ final class SimulatedMembers implements AutoCloseable {
                     """
                             .formatted(member.name(), Json.tree(member.gateway())));
         }
-        BenchmarkPoller.until(
+        BenchmarkPoller.untilTrue(
                 Duration.ofMinutes(5),
                 Duration.ofSeconds(2),
                 "all members to become healthy",
-                () -> Optional.of(areHealthy(daemon)).filter(healthy -> healthy));
+                () -> areHealthy(daemon));
     }
 
     static void storeCredentials(BenchmarkDaemon daemon, String member, Kubeconfig kubeconfig) {

@@ -99,10 +99,6 @@ final class SingleMemberFixture implements AutoCloseable {
         return new SingleMemberFixture(ScratchDirectory.create("portolan-bench-members"), nodes);
     }
 
-    ClusterName name() {
-        return NAME;
-    }
-
     ResourceStore controlStore() {
         return controlStore;
     }

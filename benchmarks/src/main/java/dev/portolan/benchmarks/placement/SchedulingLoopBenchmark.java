@@ -1,5 +1,7 @@
 package dev.portolan.benchmarks.placement;
 
+import com.google.common.collect.Lists;
+
 import dev.portolan.api.SystemObjectInitializer;
 import dev.portolan.api.admission.BuiltInAdmissionChecks;
 import dev.portolan.api.grpc.GrpcApiServer;
@@ -22,6 +24,7 @@ import dev.portolan.cli.client.GrpcCaller;
 import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.control.engines.ControlNode;
 import dev.portolan.control.engines.LocalControlCluster;
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.placement.Placement;
@@ -46,6 +49,7 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -79,26 +83,19 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
 
     private final InstantSource clock = InstantSource.system();
     private final GeneratedFleet fleet;
-    private final List<MemberClusterFixture> members;
     private final ScratchDirectory directory = ScratchDirectory.create("portolan-bench-placement");
     private final LocalControlCluster cluster;
     private final List<SchedulingLoopDriver> drivers = new ArrayList<>();
 
     private SchedulingLoopBenchmark(int nodes, int clusters) throws Exception {
         fleet = new GeneratedFleet(clusters);
-        members = fleet.members();
+        List<MemberClusterFixture> members = fleet.members();
         cluster = InProcessCluster.start(nodes, directory.path());
         cluster.awaitReady(TIMEOUT);
         new SystemObjectInitializer(store(), clock, RandomGenerator.getDefault())
                 .ensureNamespaces(List.of("default", SHOP.name(), WARM_UP.name()));
-        for (int from = 0; from < clusters; from += BATCH_SIZE) {
-            write(
-                    members.subList(from, Math.min(clusters, from + BATCH_SIZE)).stream()
-                            .map(member ->
-                                    Write.create(
-                                            MemberCluster.key(member.build().name()),
-                                            member.document()))
-                            .toList());
+        for (List<MemberClusterFixture> batch : Lists.partition(members, BATCH_SIZE)) {
+            write(batch.stream().map(SchedulingLoopBenchmark::create).toList());
         }
         for (ControlNode node : cluster.nodes()) {
             SchedulingLoopDriver driver =
@@ -167,19 +164,15 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
         for (int from = 0; from < workloads; from += BATCH_SIZE) {
             List<Write> batch = new ArrayList<>();
             for (int i = from; i < Math.min(workloads, from + BATCH_SIZE); i++) {
-                batch.add(
-                        Write.create(
-                                new ResourceKey(ResourceType.DEPLOYMENTS, namespace, "w" + i),
-                                Document.parse(deployment(namespace, "w" + i))));
+                var key = new ResourceKey(ResourceType.DEPLOYMENTS, namespace, "w" + i);
+                batch.add(Write.create(key, Document.parse(deployment(namespace, "w" + i))));
             }
             write(batch);
         }
         long startNanos = System.nanoTime();
-        write(
-                List.of(
-                        Write.create(
-                                new ResourceKey(ResourceType.PLACEMENT_POLICIES, namespace, "all"),
-                                fleet.policy("all").inNamespace(namespace.name()).document())));
+        var key = new ResourceKey(ResourceType.PLACEMENT_POLICIES, namespace, "all");
+        Document policy = fleet.policy("all").inNamespace(namespace.name()).document();
+        write(List.of(Write.create(key, policy)));
         await(
                 "all placements",
                 () ->
@@ -203,31 +196,17 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
     /** Deletes the busiest member cluster, and returns the time until no placement uses it. */
     private double failoverSeconds() {
         Map<String, Long> placementsByCluster = new TreeMap<>();
-        placements()
-                .forEach(placement ->
-                        placement
-                                .spec()
-                                .clusters()
-                                .forEach(share ->
-                                        placementsByCluster.merge(
-                                                share.cluster().value(), 1L, Long::sum)));
+        placements().stream()
+                .flatMap(placement -> placement.spec().clusters().stream())
+                .forEach(
+                        share -> placementsByCluster.merge(share.cluster().value(), 1L, Long::sum));
         String busiest =
-                placementsByCluster.entrySet().stream()
-                        .max(Map.Entry.comparingByValue())
-                        .orElseThrow()
+                Collections.max(placementsByCluster.entrySet(), Map.Entry.comparingByValue())
                         .getKey();
-        MemberClusterFixture lost =
-                members.stream()
-                        .filter(member -> member.build().name().value().equals(busiest))
-                        .findFirst()
-                        .orElseThrow();
-        ResourceKey key = MemberCluster.key(lost.build().name());
+        ResourceKey key = MemberCluster.key(new ClusterName(busiest));
         long startNanos = System.nanoTime();
-        write(
-                List.of(
-                        Write.delete(
-                                key,
-                                store().get(key, ReadConsistency.LOCAL).orElseThrow().revision())));
+        var revision = store().get(key, ReadConsistency.LOCAL).orElseThrow().revision();
+        write(List.of(Write.delete(key, revision)));
         await(
                 "all workloads to leave " + busiest,
                 () ->
@@ -242,15 +221,11 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
         KindRegistry kinds = KindRegistry.federation();
         ControlNode node = cluster.nodes().getFirst();
         Vertx vertx = Vertx.vertx();
+        var tokens = new BearerTokens(Map.of("bench", UserIdentity.administrator("bench")));
         try (GrpcApiServer server =
                 GrpcApiServer.start(
                         vertx,
-                        ServingEndpoint.of("127.0.0.1", 0, authority)
-                                .withTokens(
-                                        new BearerTokens(
-                                                Map.of(
-                                                        "bench",
-                                                        UserIdentity.administrator("bench")))),
+                        ServingEndpoint.of("127.0.0.1", 0, authority).withTokens(tokens),
                         node.store(),
                         new StoreBackedPlacementOperations(
                                 node.store(),
@@ -269,15 +244,10 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
                         node.cluster(),
                         node.backupSource(),
                         () -> true)) {
-            UserKubeconfig kubeconfig =
-                    UserKubeconfig.parse(
-                            "bench",
-                            new Kubeconfig(
-                                            "bench",
-                                            "https://127.0.0.1:" + server.port(),
-                                            authority.certificatePem(),
-                                            new Kubeconfig.Token("bench"))
-                                    .toYaml());
+            String url = "https://127.0.0.1:" + server.port();
+            var token = new Kubeconfig.Token("bench");
+            String yaml = new Kubeconfig("bench", url, authority.certificatePem(), token).toYaml();
+            UserKubeconfig kubeconfig = UserKubeconfig.parse("bench", yaml);
             try (GrpcCaller caller = new GrpcCaller(kubeconfig, server.port())) {
                 return LoadGenerator.measureThroughput(
                         64,
@@ -313,6 +283,10 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
             LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
         }
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+    }
+
+    private static Write create(MemberClusterFixture member) {
+        return Write.create(MemberCluster.key(member.build().name()), member.document());
     }
 
     private ResourceStore store() {

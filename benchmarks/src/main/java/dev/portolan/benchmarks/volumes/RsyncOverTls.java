@@ -53,17 +53,15 @@ final class RsyncOverTls implements AutoCloseable {
                         read only = no
                         """
                                 .formatted(owner, target));
-        ChildProcess daemon =
-                ChildProcess.start(
-                        "rsyncd",
-                        List.of(
-                                "rsync",
-                                "--daemon",
-                                "--no-detach",
-                                "--address=" + LOOPBACK.getHostAddress(),
-                                "--port=" + daemonPort,
-                                "--config=" + configuration),
-                        tools.directory());
+        List<String> command =
+                List.of(
+                        "rsync",
+                        "--daemon",
+                        "--no-detach",
+                        "--address=" + LOOPBACK.getHostAddress(),
+                        "--port=" + daemonPort,
+                        "--config=" + configuration);
+        ChildProcess daemon = ChildProcess.start("rsyncd", command, tools.directory());
         resources.register(daemon::close);
         awaitDaemon(daemon);
     }
@@ -95,19 +93,11 @@ final class RsyncOverTls implements AutoCloseable {
                 connect(
                         ReplicationPair.TLS.accept(exit.accept()).socket(),
                         new Socket(LOOPBACK, daemonPort)));
+        String target =
+                "rsync://" + LOOPBACK.getHostAddress() + ":" + entrance.getLocalPort() + "/copy/";
         double seconds =
                 tools.time(
-                        "rsync",
-                        "-aHAX",
-                        "--delete",
-                        "--inplace",
-                        "--fsync",
-                        volume + "/",
-                        "rsync://"
-                                + LOOPBACK.getHostAddress()
-                                + ":"
-                                + entrance.getLocalPort()
-                                + "/copy/");
+                        "rsync", "-aHAX", "--delete", "--inplace", "--fsync", volume + "/", target);
         // Both ends of the tunnel count each byte.
         return new ReplicationPair.Round(seconds, tunnelledBytes.get() / 2);
     }

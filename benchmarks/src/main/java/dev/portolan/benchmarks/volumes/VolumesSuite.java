@@ -82,11 +82,9 @@ public final class VolumesSuite implements BenchmarkSuite {
             var tools = new VolumeTools(scratch.path());
             Path volume = scratch.path().resolve("volume");
             List<Path> files = fill(volume, DATABASE_FILES, mebibytes / DATABASE_FILES * MEBIBYTE);
+            Path rsyncTarget = Files.createDirectory(scratch.path().resolve("rsync"));
             try (var mover = new ReplicationPair(volume, scratch.path());
-                    var rsync =
-                            new RsyncOverTls(
-                                    tools,
-                                    Files.createDirectory(scratch.path().resolve("rsync")))) {
+                    var rsync = new RsyncOverTls(tools, rsyncTarget)) {
                 var contest = new Contest(tools, volume, mover, rsync, withRestic);
                 rows.accept(
                         contest.run().timeRow("first copy of %d MiB".formatted(mebibytes), 1.2));
@@ -157,11 +155,8 @@ public final class VolumesSuite implements BenchmarkSuite {
             rows.accept(ResultRow.atMost(label, result.peakMebibytes(), "MiB", 512));
             // An unchanged round writes nothing, so the volume can stand in for rsync's copy of it.
             try (var rsync = new RsyncOverTls(tools, volume)) {
-                var unchanged =
-                        new Results(
-                                new Round(result.lastRoundSeconds(), 0),
-                                rsync.replicate(volume),
-                                "");
+                var lastRound = new Round(result.lastRoundSeconds(), 0);
+                var unchanged = new Results(lastRound, rsync.replicate(volume), "");
                 rows.accept(
                         unchanged.timeRow(
                                 "%d small files: an unchanged round".formatted(count), 1.5));
@@ -179,14 +174,11 @@ public final class VolumesSuite implements BenchmarkSuite {
     private record Footprint(double lastRoundSeconds, double peakMebibytes, double liveMebibytes) {
         static Footprint measure(VolumeTools tools, Path volume, List<String> jvmOptions)
                 throws IOException {
+            List<String> arguments = List.of(volume.toString(), tools.directory().toString());
             List<String> result =
                     tools.output(
                                     ChildProcess.javaCommand(
-                                            jvmOptions,
-                                            AgentSizedProcess.class,
-                                            List.of(
-                                                    volume.toString(),
-                                                    tools.directory().toString())))
+                                            jvmOptions, AgentSizedProcess.class, arguments))
                             .lines()
                             .filter(line -> line.startsWith("result "))
                             .flatMap(line -> Stream.of(line.split(" ", -1)))
@@ -257,12 +249,8 @@ public final class VolumesSuite implements BenchmarkSuite {
                             results.get(i).peakMebibytes(),
                             results.get(i).liveMebibytes()));
             if (i > 0) {
-                steepest =
-                        Math.max(
-                                steepest,
-                                (results.get(i).liveMebibytes()
-                                                - results.get(i - 1).liveMebibytes())
-                                        / (sizes.get(i) - sizes.get(i - 1)));
+                double growth = results.get(i).liveMebibytes() - results.get(i - 1).liveMebibytes();
+                steepest = Math.max(steepest, growth / (sizes.get(i) - sizes.get(i - 1)));
             }
         }
         double perTebibyte = steepest * TEBIBYTE / MEBIBYTE;
