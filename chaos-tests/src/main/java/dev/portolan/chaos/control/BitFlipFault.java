@@ -33,10 +33,7 @@ final class BitFlipFault {
 
     void inject(int node) throws IOException, InterruptedException {
         if (random.nextBoolean()) {
-            try (LineProtocolClient client =
-                    new LineProtocolClient(cluster.clientAddress(node), TIMEOUT)) {
-                client.call("compact");
-            }
+            cluster.call(node, "compact", TIMEOUT);
             Thread.sleep(SNAPSHOT_WAIT);
         }
         cluster.process(node).kill();

@@ -78,20 +78,15 @@ final class ChaosCluster implements AutoCloseable {
         for (int node : ALL_NODES) {
             Map<String, String> environment = Map.of();
             if (library.isPresent()) {
+                Path stateDirectory = rootDirectory.resolve("side-" + node);
                 FaultyDisk disk =
-                        FaultyDisk.create(
-                                library.get(),
-                                dataDirectory(node),
-                                rootDirectory.resolve("side-" + node));
+                        FaultyDisk.create(library.get(), dataDirectory(node), stateDirectory);
                 disks.put(node, disk);
                 environment = disk.environment();
             }
+            Path log = rootDirectory.resolve("node-" + node + ".log");
             processes.put(
-                    node,
-                    new ChaosNodeProcess(
-                            network.commandPrefix(node),
-                            environment,
-                            rootDirectory.resolve("node-" + node + ".log")));
+                    node, new ChaosNodeProcess(network.commandPrefix(node), environment, log));
         }
     }
 
@@ -102,6 +97,10 @@ final class ChaosCluster implements AutoCloseable {
     /** Returns the current membership as the test tracks it. */
     List<Integer> nodes() {
         return nodes;
+    }
+
+    List<Integer> nodesExcept(int node) {
+        return nodes.stream().filter(other -> other != node).toList();
     }
 
     void setMembership(int node, boolean isMember) {
@@ -115,8 +114,12 @@ final class ChaosCluster implements AutoCloseable {
 
     /** Returns the client address of a random node in the current membership. Thread-safe. */
     ChaosNetwork.Address randomClientAddress(RandomGenerator random) {
+        return clientAddress(randomNode(random));
+    }
+
+    int randomNode(RandomGenerator random) {
         List<Integer> current = nodes;
-        return clientAddress(current.get(random.nextInt(current.size())));
+        return current.get(random.nextInt(current.size()));
     }
 
     static String name(int node) {
@@ -200,9 +203,16 @@ final class ChaosCluster implements AutoCloseable {
         return tryCall(node, "status", STATE_READ_TIMEOUT);
     }
 
+    /** Sends one request on a new connection, and returns the words of the response. */
+    List<String> call(int node, String request, Duration timeout) throws IOException {
+        try (var client = new LineProtocolClient(clientAddress(node), timeout)) {
+            return client.call(request);
+        }
+    }
+
     private Optional<String> tryCall(int node, String request, Duration timeout) {
-        try (LineProtocolClient client = new LineProtocolClient(clientAddress(node), timeout)) {
-            return Optional.of(String.join(" ", client.call(request)));
+        try {
+            return Optional.of(String.join(" ", call(node, request, timeout)));
         } catch (IOException e) {
             return Optional.empty();
         }
@@ -242,13 +252,9 @@ final class ChaosCluster implements AutoCloseable {
         String lastResponse = "no request was sent";
         while (System.nanoTime() < deadlineNanos) {
             if (!process(node).isRunning()) {
-                throw new ClusterStuckException(
-                        "node "
-                                + node
-                                + " exited unexpectedly: "
-                                + process(node)
-                                        .awaitExit(Duration.ZERO)
-                                        .orElse("it was never started"));
+                String cause =
+                        process(node).awaitExit(Duration.ZERO).orElse("it was never started");
+                throw new ClusterStuckException("node " + node + " exited unexpectedly: " + cause);
             }
             try (LineProtocolClient client =
                     new LineProtocolClient(clientAddress(node), REQUEST_TIMEOUT.multipliedBy(2))) {
@@ -263,6 +269,12 @@ final class ChaosCluster implements AutoCloseable {
         }
         throw new ClusterStuckException(
                 "node " + node + " is not ready after " + timeout + " (" + lastResponse + ")");
+    }
+
+    void awaitAllReady(Duration timeout) throws IOException, InterruptedException {
+        for (int node : nodes) {
+            awaitReady(node, timeout);
+        }
     }
 
     /** Returns all values in a node's local state, by key. */
@@ -291,18 +303,15 @@ final class ChaosCluster implements AutoCloseable {
         boolean joins = joining.contains(node);
         List<Integer> configuredPeers = joins ? ALL_NODES : INITIAL_NODES;
         boolean supportsRoutes = engine == LogEngine.EMBEDDED;
+        IntFunction<ChaosNetwork.Address> configuredAddress =
+                peer -> supportsRoutes ? network.raftAddress(peer) : dialAddress(node, peer);
         return List.of(
                 name(node),
                 dataDirectory(node).toString(),
                 formatAddress(network.clientAddress(node)),
                 engine.name(),
                 joins ? "join" : "found",
-                formatPeers(
-                        configuredPeers,
-                        peer ->
-                                supportsRoutes
-                                        ? network.raftAddress(peer)
-                                        : dialAddress(node, peer)),
+                formatPeers(configuredPeers, configuredAddress),
                 switch (engine) {
                     case EMBEDDED -> formatPeers(ALL_NODES, peer -> dialAddress(node, peer));
                     case ETCD -> formatPeers(partnersOf(node), member -> dialAddress(node, member));

@@ -72,11 +72,8 @@ final class ChaosNodeProcess implements AutoCloseable {
         if (logbackConfig != null) {
             command.add("-Dlogback.configurationFile=" + logbackConfig);
         }
-        command.addAll(
-                List.of(
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        ControlProcess.class.getName()));
+        String classPath = System.getProperty("java.class.path");
+        command.addAll(List.of("-cp", classPath, ControlProcess.class.getName()));
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().putAll(environment);
@@ -103,24 +100,15 @@ final class ChaosNodeProcess implements AutoCloseable {
             return Optional.empty();
         }
         byte[] logBytes = Files.readAllBytes(log);
-        String output =
-                new String(
-                        logBytes,
-                        (int) logOffsetAtStart,
-                        logBytes.length - (int) logOffsetAtStart,
-                        StandardCharsets.UTF_8);
-        return Optional.of(
-                EXIT_CAUSE
-                        .matcher(output)
-                        .results()
-                        .map(match -> match.group(1).replace(log.getParent() + "/", ""))
-                        .findFirst()
-                        .orElseThrow(() ->
-                                new ClusterStuckException(
-                                        log.getFileName()
-                                                + " does not say why the process exited with status"
-                                                + " "
-                                                + started.exitValue())));
+        int start = (int) logOffsetAtStart;
+        var output = new String(logBytes, start, logBytes.length - start, StandardCharsets.UTF_8);
+        var cause = EXIT_CAUSE.matcher(output);
+        if (!cause.find()) {
+            throw new ClusterStuckException(
+                    "%s does not say why the process exited with status %s"
+                            .formatted(log.getFileName(), started.exitValue()));
+        }
+        return Optional.of(cause.group(1).replace(log.getParent() + "/", ""));
     }
 
     /** Sends SIGKILL and waits for the process to exit. */

@@ -90,7 +90,7 @@ public final class ChaosRound {
                     cluster.nodes().forEach(node -> cluster.disk(node).ignoreSyncs());
                 }
                 cluster.startAll();
-                awaitAllReady(cluster);
+                cluster.awaitAllReady(READY_TIMEOUT);
                 workload.start();
                 workload.awaitMoreWrites(WRITES_BEFORE_FAULT, PROGRESS_TIMEOUT);
                 anomalies.addAll(
@@ -149,19 +149,12 @@ public final class ChaosRound {
         }
         cluster.startAll();
         try {
-            awaitAllReady(cluster);
+            cluster.awaitAllReady(READY_TIMEOUT);
         } catch (ClusterStuckException e) {
             anomalies.add("stuck after recovery, restarting all nodes: " + e.getMessage());
             cluster.killAll();
             cluster.startAll();
-            awaitAllReady(cluster);
-        }
-    }
-
-    private static void awaitAllReady(ChaosCluster cluster)
-            throws IOException, InterruptedException {
-        for (int node : cluster.nodes()) {
-            cluster.awaitReady(node, READY_TIMEOUT);
+            cluster.awaitAllReady(READY_TIMEOUT);
         }
     }
 
@@ -172,7 +165,7 @@ public final class ChaosRound {
     private Map<Integer, Map<String, ChaosCluster.StoredValue>> awaitConvergedContents(
             ChaosCluster cluster) throws IOException, InterruptedException {
         long deadlineNanos = System.nanoTime() + PROGRESS_TIMEOUT.toNanos();
-        awaitAllReady(cluster);
+        cluster.awaitAllReady(READY_TIMEOUT);
         while (distinctStates(cluster).size() > 1) {
             if (System.nanoTime() > deadlineNanos) {
                 anomalies.add("the nodes' states differ: " + distinctStates(cluster));

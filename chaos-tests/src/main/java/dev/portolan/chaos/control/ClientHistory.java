@@ -5,12 +5,12 @@ import dev.portolan.chaos.history.ClientOperation;
 import dev.portolan.chaos.history.RegisterModel;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.stream.Collectors;
 
 /** The operations and outcomes that all clients of one round observed. Thread-safe. */
 final class ClientHistory {
@@ -51,17 +51,11 @@ final class ClientHistory {
     }
 
     Map<String, List<ClientOperation<RegisterModel.Action>>> registers() {
-        return registers.entrySet().stream()
-                .collect(
-                        Collectors.toMap(
-                                Map.Entry::getKey, entry -> new ArrayList<>(entry.getValue())));
+        return snapshot(registers);
     }
 
     Map<String, List<ClientOperation<AppendOnlyListModel.Action>>> lists() {
-        return lists.entrySet().stream()
-                .collect(
-                        Collectors.toMap(
-                                Map.Entry::getKey, entry -> new ArrayList<>(entry.getValue())));
+        return snapshot(lists);
     }
 
     List<AcknowledgedWrite> acknowledged() {
@@ -70,5 +64,11 @@ final class ClientHistory {
 
     int acknowledgedCount() {
         return acknowledged.size();
+    }
+
+    private static <T> Map<String, List<T>> snapshot(Map<String, ConcurrentLinkedQueue<T>> queues) {
+        Map<String, List<T>> copy = new HashMap<>();
+        queues.forEach((key, queue) -> copy.put(key, new ArrayList<>(queue)));
+        return copy;
     }
 }

@@ -57,12 +57,10 @@ final class ClientWorkload {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         while (history.acknowledgedCount() < target) {
             if (System.nanoTime() > deadlineNanos) {
+                int acknowledged = writes - (target - history.acknowledgedCount());
                 throw new ClusterStuckException(
                         "only %d of %d writes were acknowledged in %s"
-                                .formatted(
-                                        writes - (target - history.acknowledgedCount()),
-                                        writes,
-                                        timeout));
+                                .formatted(acknowledged, writes, timeout));
             }
             Thread.sleep(20);
         }

@@ -196,9 +196,8 @@ public final class ControlChaos implements Callable<Integer> {
 
     private RoundResult run(FaultKind faultKind, long roundSeed, Optional<PreloadLibrary> library)
             throws IOException, InterruptedException {
-        Path directory = workDirectory.resolve(faultKind + "-" + roundSeed).toAbsolutePath();
-        DirectoryTrees.delete(directory);
-        Files.createDirectories(directory);
+        Path directory =
+                DirectoryTrees.recreate(workDirectory.resolve(faultKind + "-" + roundSeed));
         ChaosRound round =
                 new ChaosRound(faultKind, roundSeed, directory, library).withEngine(engine);
         if (ignoreSyncs) {

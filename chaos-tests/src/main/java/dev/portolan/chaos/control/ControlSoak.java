@@ -9,7 +9,6 @@ import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -46,9 +45,7 @@ public final class ControlSoak implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
-        Path directory = workDirectory.resolve("soak").toAbsolutePath();
-        DirectoryTrees.delete(directory);
-        Files.createDirectories(directory);
+        Path directory = DirectoryTrees.recreate(workDirectory.resolve("soak"));
         SoakRun.Outcome outcome =
                 new SoakRun(directory, Duration.ofMinutes(minutes), line -> print(out, line)).run();
         boolean passed = outcome.violations().isEmpty();

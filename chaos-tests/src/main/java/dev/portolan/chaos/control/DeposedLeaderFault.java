@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A fault that provokes stale reads. The leader is paused or partitioned, its successor overwrites
@@ -26,7 +27,7 @@ final class DeposedLeaderFault {
 
     List<String> inject(FaultKind kind) throws IOException, InterruptedException {
         int oldLeader = cluster.awaitLeader(cluster.nodes(), ELECTION_TIMEOUT);
-        List<Integer> others = cluster.nodes().stream().filter(node -> node != oldLeader).toList();
+        List<Integer> others = cluster.nodesExcept(oldLeader);
         callWithRetry(oldLeader, "create " + KEY + " old");
         callWithRetry(oldLeader, "read " + KEY);
         boolean paused = kind == FaultKind.DEPOSED_BY_PAUSE;
@@ -60,9 +61,8 @@ final class DeposedLeaderFault {
 
     /** Returns the key's value on a node, or the error if the read fails. */
     private String readValue(int node) {
-        try (LineProtocolClient client =
-                new LineProtocolClient(cluster.clientAddress(node), REQUEST_TIMEOUT)) {
-            return client.call("read " + KEY).getLast();
+        try {
+            return cluster.call(node, "read " + KEY, REQUEST_TIMEOUT).getLast();
         } catch (IOException e) {
             return e.toString();
         }
@@ -70,15 +70,10 @@ final class DeposedLeaderFault {
 
     private void callWithRetry(int node, String request) throws IOException, InterruptedException {
         for (int attempt = 0; attempt < 20; attempt++) {
-            try (LineProtocolClient client =
-                    new LineProtocolClient(
-                            cluster.clientAddress(node), REQUEST_TIMEOUT.multipliedBy(3))) {
-                String response = client.call(request).getFirst();
-                if (response.equals("written")
-                        || response.equals("found")
-                        || response.equals("exists")) {
-                    return;
-                }
+            String response =
+                    cluster.call(node, request, REQUEST_TIMEOUT.multipliedBy(3)).getFirst();
+            if (Set.of("written", "found", "exists").contains(response)) {
+                return;
             }
             Thread.sleep(100);
         }

@@ -19,6 +19,12 @@ public final class DirectoryTrees {
         }
     }
 
+    /** Replaces a directory by an empty one, and returns its absolute path. */
+    public static Path recreate(Path directory) throws IOException {
+        delete(directory);
+        return Files.createDirectories(directory.toAbsolutePath());
+    }
+
     /** Returns the sorted relative paths of all regular files under a directory. */
     static List<String> listFiles(Path directory) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {

@@ -67,7 +67,7 @@ final class EtcdFault {
     }
 
     void compactBehind(int node) throws IOException, InterruptedException {
-        List<Integer> others = cluster.nodes().stream().filter(peer -> peer != node).toList();
+        List<Integer> others = cluster.nodesExcept(node);
         events.add(
                 "node %d: SIGSTOP while %d MiB are written"
                         .formatted(node, BYTES_FOR_TWO_SNAPSHOTS >> 20));

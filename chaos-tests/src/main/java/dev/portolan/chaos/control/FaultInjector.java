@@ -227,14 +227,8 @@ final class FaultInjector {
         List<String> anomalies = expectHalt(node);
         cluster.process(node).kill();
         cluster.disk(node).clearFaults();
-        events.add(
-                "node %d: %s"
-                        .formatted(
-                                node,
-                                cluster.disk(node)
-                                        .cutPower(
-                                                PowerCut.losingAll(
-                                                        EntryDurability.SYNCED_WITH_DIRECTORY))));
+        PowerCut powerCut = PowerCut.losingAll(EntryDurability.SYNCED_WITH_DIRECTORY);
+        events.add("node %d: %s".formatted(node, cluster.disk(node).cutPower(powerCut)));
         return anomalies;
     }
 
@@ -251,7 +245,7 @@ final class FaultInjector {
 
     private void clockJump() throws InterruptedException {
         for (int jump = 0; jump < 4; jump++) {
-            int node = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
+            int node = cluster.randomNode(random);
             Duration offset = Duration.ofSeconds(random.nextLong(-100_000, 100_000));
             events.add("node " + node + ": clock offset is " + offset);
             cluster.disk(node).setClockOffset(offset);
@@ -280,7 +274,7 @@ final class FaultInjector {
     }
 
     private int followerOf(int leader) {
-        List<Integer> followers = cluster.nodes().stream().filter(node -> node != leader).toList();
+        List<Integer> followers = cluster.nodesExcept(leader);
         return followers.get(random.nextInt(followers.size()));
     }
 

@@ -1,5 +1,7 @@
 package dev.portolan.chaos.control;
 
+import com.google.common.math.Quantiles;
+
 import java.util.ArrayList;
 import java.util.List;
 
@@ -34,13 +36,6 @@ record GrowthLimit(double maxGrowth, double maxValue) {
                 slopes.add((values.get(j) - values.get(i)) / (j - i));
             }
         }
-        if (slopes.isEmpty()) {
-            return 0;
-        }
-        slopes.sort(Double::compare);
-        int middle = slopes.size() / 2;
-        return slopes.size() % 2 == 1
-                ? slopes.get(middle)
-                : (slopes.get(middle - 1) + slopes.get(middle)) / 2;
+        return slopes.isEmpty() ? 0 : Quantiles.median().compute(slopes);
     }
 }

@@ -37,12 +37,12 @@ final class LaggingFollowerFault {
 
     List<String> inject(int node) throws IOException, InterruptedException {
         cluster.process(node).kill();
-        List<Integer> others = cluster.nodes().stream().filter(peer -> peer != node).toList();
+        List<Integer> others = cluster.nodesExcept(node);
         try (BulkWriter writer =
                 new BulkWriter(() -> cluster.clientAddress(cluster.awaitLeader(others, TIMEOUT)))) {
             writer.write(BYTES_BEFORE_FIRST_SNAPSHOT);
             for (int other : others) {
-                compact(other);
+                cluster.call(other, "compact", TIMEOUT);
             }
             writer.write(BYTES_BEFORE_SECOND_SNAPSHOT);
         }
@@ -53,29 +53,19 @@ final class LaggingFollowerFault {
         cluster.start(node);
         cluster.awaitReady(node, TIMEOUT);
         List<String> after = snapshots(node);
+        long missedMebibytes = (BYTES_BEFORE_FIRST_SNAPSHOT + BYTES_BEFORE_SECOND_SNAPSHOT) >> 20;
         events.add(
                 "node %d: killed, missed %d MiB, had snapshots %s and has %s"
-                        .formatted(
-                                node,
-                                (BYTES_BEFORE_FIRST_SNAPSHOT + BYTES_BEFORE_SECOND_SNAPSHOT) >> 20,
-                                before,
-                                after));
+                        .formatted(node, missedMebibytes, before, after));
         return after.equals(before)
                 ? List.of("node " + node + " has caught up without a snapshot")
                 : List.of();
     }
 
-    private void compact(int node) throws IOException {
-        try (LineProtocolClient client =
-                new LineProtocolClient(cluster.clientAddress(node), TIMEOUT)) {
-            client.call("compact");
-        }
-    }
-
     /** Requests compaction until the node has deleted its first log segment. */
     private void awaitCompaction(int node) throws IOException, InterruptedException {
         if (cluster.engine() == LogEngine.ATOMIX) {
-            compact(node);
+            cluster.call(node, "compact", TIMEOUT);
             Thread.sleep(ATOMIX_COMPACTION_WAIT);
             return;
         }
@@ -85,7 +75,7 @@ final class LaggingFollowerFault {
             if (System.nanoTime() > deadlineNanos) {
                 throw new ClusterStuckException("node " + node + " did not compact its log");
             }
-            compact(node);
+            cluster.call(node, "compact", TIMEOUT);
             Thread.sleep(200);
         }
     }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
@@ -48,14 +49,12 @@ final class LostDiskFault {
         cluster.process(otherFollower).kill();
         long quorumLostNanos = System.nanoTime();
         cluster.start(node);
-        cluster.process(node)
-                .awaitExit(TIMEOUT)
-                .ifPresentOrElse(
-                        cause ->
-                                events.add(
-                                        "node %d: killed and wiped, then rejected: %s"
-                                                .formatted(node, cause)),
-                        () -> anomalies.add("node " + node + " keeps running with an empty disk"));
+        Optional<String> cause = cluster.process(node).awaitExit(TIMEOUT);
+        if (cause.isPresent()) {
+            events.add("node %d: killed and wiped, then rejected: %s".formatted(node, cause.get()));
+        } else {
+            anomalies.add("node " + node + " keeps running with an empty disk");
+        }
         int acknowledgedWithoutQuorum = workload.acknowledgedSince(quorumLostNanos);
         if (acknowledgedWithoutQuorum > 0) {
             anomalies.add(

@@ -37,7 +37,7 @@ final class MembershipFault {
     List<String> inject() throws IOException, InterruptedException {
         for (int change = 0; change < CHANGES; change++) {
             if (random.nextBoolean()) {
-                int node = randomNode();
+                int node = cluster.randomNode(random);
                 events.add("node " + node + ": kill -9 and restart");
                 cluster.process(node).kill();
                 cluster.start(node);
@@ -56,15 +56,15 @@ final class MembershipFault {
         int size = cluster.nodes().size();
         int choice = random.nextInt(4);
         if (choice == 0) {
-            int node = randomNode();
+            int node = cluster.randomNode(random);
             events.add("leadership is transferred to node " + node);
             operator.transferLeadership(node);
         } else if (choice == 1 && size > 2) {
-            int node = randomNode();
+            int node = cluster.randomNode(random);
             events.add("node " + node + " is replaced");
             operator.replace(node);
         } else if (size == ChaosCluster.ALL_NODES.size() || (size == 3 && random.nextInt(3) == 0)) {
-            remove(randomNode());
+            remove(cluster.randomNode(random));
         } else {
             add();
         }
@@ -91,10 +91,5 @@ final class MembershipFault {
             anomalies.add("node " + node + " did not exit because of its removal: " + cause);
         }
         cluster.process(node).kill();
-    }
-
-    private int randomNode() {
-        List<Integer> nodes = cluster.nodes();
-        return nodes.get(random.nextInt(nodes.size()));
     }
 }

@@ -1,5 +1,7 @@
 package dev.portolan.chaos.control;
 
+import static dev.portolan.chaos.control.ChaosCluster.name;
+
 import dev.portolan.control.engines.LogEngine;
 
 import java.io.IOException;
@@ -75,12 +77,10 @@ final class MembershipOperator {
         String lastResponse = "no request was sent";
         boolean mayHaveSucceeded = false;
         while (System.nanoTime() < deadlineNanos) {
-            List<Integer> others =
-                    cluster.nodes().stream().filter(node -> node != subjectNode).toList();
+            List<Integer> others = cluster.nodesExcept(subjectNode);
             int contactNode = others.get(random.nextInt(others.size()));
-            try (LineProtocolClient client =
-                    new LineProtocolClient(cluster.clientAddress(contactNode), REQUEST_TIMEOUT)) {
-                List<String> response = client.call(request);
+            try {
+                List<String> response = cluster.call(contactNode, request, REQUEST_TIMEOUT);
                 if (response.getFirst().equals("done")
                         || (mayHaveSucceeded && response.get(1).equals(alreadyDoneReason))) {
                     return;
@@ -101,9 +101,9 @@ final class MembershipOperator {
         long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         String lastResponse = "unknown";
         while (System.nanoTime() < deadlineNanos) {
-            try (LineProtocolClient client =
-                    new LineProtocolClient(cluster.randomClientAddress(random), REQUEST_TIMEOUT)) {
-                List<String> roles = client.call("nodes");
+            try {
+                List<String> roles =
+                        cluster.call(cluster.randomNode(random), "nodes", REQUEST_TIMEOUT);
                 lastResponse = String.join(" ", roles);
                 if (roles.contains(name(node) + ":VOTER")
                         || roles.contains(name(node) + ":LEADER")) {
@@ -120,9 +120,5 @@ final class MembershipOperator {
                         + TIMEOUT
                         + "; last response: "
                         + lastResponse);
-    }
-
-    private static String name(int node) {
-        return ChaosCluster.name(node);
     }
 }

@@ -125,34 +125,36 @@ final class NamespaceNetwork implements ChaosNetwork {
         for (int first : ALL_NODES) {
             for (int second : ALL_NODES) {
                 if (first < second) {
-                    ip(
-                            "link add to%d netns %s address %s type veth peer name to%d netns %s address %s"
-                                    .formatted(
-                                            second,
-                                            namespace(first),
-                                            macAddress(first, second),
-                                            first,
-                                            namespace(second),
-                                            macAddress(second, first)));
-                    for (int local : List.of(first, second)) {
-                        int remote = first + second - local;
-                        ipInNamespace(
-                                local,
-                                "addr add %s/24 dev to%d"
-                                        .formatted(linkAddress(local, remote), remote));
-                        ipInNamespace(local, "link set to%d up".formatted(remote));
-                        ipInNamespace(
-                                local,
-                                "route add %s via %s src %s"
-                                        .formatted(
-                                                raftAddress(remote).host(),
-                                                linkAddress(remote, local),
-                                                raftAddress(local).host()));
-                    }
+                    link(first, second);
                 }
             }
         }
         heal();
+    }
+
+    private void link(int first, int second) throws IOException, InterruptedException {
+        ip(
+                "link add to%d netns %s address %s type veth peer name to%d netns %s address %s"
+                        .formatted(
+                                second,
+                                namespace(first),
+                                macAddress(first, second),
+                                first,
+                                namespace(second),
+                                macAddress(second, first)));
+        for (int local : List.of(first, second)) {
+            int remote = first + second - local;
+            ipInNamespace(
+                    local, "addr add %s/24 dev to%d".formatted(linkAddress(local, remote), remote));
+            ipInNamespace(local, "link set to%d up".formatted(remote));
+            ipInNamespace(
+                    local,
+                    "route add %s via %s src %s"
+                            .formatted(
+                                    raftAddress(remote).host(),
+                                    linkAddress(remote, local),
+                                    raftAddress(local).host()));
+        }
     }
 
     private void setNeighbourMac(int from, int to, String macAddress)

@@ -13,7 +13,6 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -190,8 +189,7 @@ final class ProxyNetwork implements ChaosNetwork {
 
     private synchronized void awaitUnblocked(List<Direction> directions)
             throws InterruptedException {
-        List<Direction> required = new ArrayList<>(directions);
-        while (!closed && required.stream().anyMatch(blocked::contains)) {
+        while (!closed && directions.stream().anyMatch(blocked::contains)) {
             wait();
         }
     }

@@ -78,27 +78,14 @@ final class RecordingClient implements AutoCloseable {
     /** Creates a register or list, and returns true if the key is now known to exist. */
     boolean create(String key) {
         String value = uniqueValue();
-        Response response = call("create " + key + " " + value);
-        if (response.hasStatus("written")) {
-            recordAcknowledged(key, value, response);
-        }
+        Response response = write(key, value, "create " + key + " " + value);
         boolean created = response.hasStatus("written") || response.isAmbiguous();
         if (key.startsWith("list")) {
             if (created) {
-                history.addListOperation(
-                        name,
-                        key,
-                        new AppendOnlyListModel.Action.Append(value),
-                        response.invokedNanos(),
-                        response.returnedNanos());
+                record(key, new AppendOnlyListModel.Action.Append(value), response);
             }
         } else if (created || response.hasStatus("exists")) {
-            history.addRegisterOperation(
-                    name,
-                    key,
-                    new CompareAndSet(Optional.empty(), value, created),
-                    response.invokedNanos(),
-                    response.returnedNanos());
+            record(key, new CompareAndSet(Optional.empty(), value, created), response);
         }
         return response.hasStatus("written") || response.hasStatus("exists");
     }
@@ -119,32 +106,16 @@ final class RecordingClient implements AutoCloseable {
 
     private void createUnique() {
         String value = uniqueValue();
-        Response response = call("create unique-" + value + " " + value);
-        if (response.hasStatus("written")) {
-            recordAcknowledged("unique-" + value, value, response);
-        }
+        var _ = write("unique-" + value, value, "create unique-" + value + " " + value);
     }
 
     private void putRegister(String key) {
         String value = uniqueValue();
-        Response response = call("put " + key + " " + value);
-        if (response.hasStatus("written")) {
-            recordAcknowledged(key, value, response);
-        }
+        Response response = write(key, value, "put " + key + " " + value);
         if (response.hasStatus("written") || response.isAmbiguous()) {
-            history.addRegisterOperation(
-                    name,
-                    key,
-                    new RegisterModel.Action.Write(value),
-                    response.invokedNanos(),
-                    response.returnedNanos());
+            record(key, new RegisterModel.Action.Write(value), response);
         } else if (response.hasStatus("missing")) {
-            history.addRegisterOperation(
-                    name,
-                    key,
-                    new Read(Optional.empty()),
-                    response.invokedNanos(),
-                    response.returnedNanos());
+            record(key, new Read(Optional.empty()), response);
         }
     }
 
@@ -155,18 +126,12 @@ final class RecordingClient implements AutoCloseable {
         }
         recordRegisterRead(key, current);
         String value = uniqueValue();
-        Response response = call("swap " + key + " " + value + " " + current.words().get(1));
+        Response response =
+                write(key, value, "swap " + key + " " + value + " " + current.words().get(1));
         boolean swapped = response.hasStatus("written") || response.isAmbiguous();
-        if (response.hasStatus("written")) {
-            recordAcknowledged(key, value, response);
-        }
         if (swapped || response.hasStatus("conflict")) {
-            history.addRegisterOperation(
-                    name,
-                    key,
-                    new CompareAndSet(Optional.of(current.words().get(2)), value, swapped),
-                    response.invokedNanos(),
-                    response.returnedNanos());
+            Optional<String> expected = Optional.of(current.words().get(2));
+            record(key, new CompareAndSet(expected, value, swapped), response);
         }
     }
 
@@ -185,17 +150,10 @@ final class RecordingClient implements AutoCloseable {
         recordListRead(key, current);
         String element = name + "." + nextValueNumber++;
         String value = current.words().get(2) + "," + element;
-        Response response = call("swap " + key + " " + value + " " + current.words().get(1));
-        if (response.hasStatus("written")) {
-            recordAcknowledged(key, value, response);
-        }
+        Response response =
+                write(key, value, "swap " + key + " " + value + " " + current.words().get(1));
         if (response.hasStatus("written") || response.isAmbiguous()) {
-            history.addListOperation(
-                    name,
-                    key,
-                    new AppendOnlyListModel.Action.Append(element),
-                    response.invokedNanos(),
-                    response.returnedNanos());
+            record(key, new AppendOnlyListModel.Action.Append(element), response);
         }
     }
 
@@ -207,15 +165,11 @@ final class RecordingClient implements AutoCloseable {
     }
 
     private void recordRegisterRead(String key, Response response) {
-        history.addRegisterOperation(
-                name,
-                key,
-                new Read(
-                        response.hasStatus("found")
-                                ? Optional.of(response.words().get(2))
-                                : Optional.empty()),
-                response.invokedNanos(),
-                response.returnedNanos());
+        Optional<String> value =
+                response.hasStatus("found")
+                        ? Optional.of(response.words().get(2))
+                        : Optional.empty();
+        record(key, new Read(value), response);
     }
 
     private void recordListRead(String key, Response response) {
@@ -223,22 +177,32 @@ final class RecordingClient implements AutoCloseable {
                 response.hasStatus("found")
                         ? Arrays.asList(response.words().get(2).split(","))
                         : List.of();
-        history.addListOperation(
-                name,
-                key,
-                new AppendOnlyListModel.Action.Read(elements),
-                response.invokedNanos(),
-                response.returnedNanos());
+        record(key, new AppendOnlyListModel.Action.Read(elements), response);
     }
 
-    private void recordAcknowledged(String key, String value, Response response) {
-        history.addAcknowledged(
-                new ClientHistory.AcknowledgedWrite(
-                        key,
-                        value,
-                        Long.parseLong(response.words().get(1)),
-                        response.invokedNanos(),
-                        response.returnedNanos().orElseThrow()));
+    private void record(String key, RegisterModel.Action action, Response response) {
+        history.addRegisterOperation(
+                name, key, action, response.invokedNanos(), response.returnedNanos());
+    }
+
+    private void record(String key, AppendOnlyListModel.Action action, Response response) {
+        history.addListOperation(
+                name, key, action, response.invokedNanos(), response.returnedNanos());
+    }
+
+    /** Sends a request that writes a value, and records its acknowledgement if there is one. */
+    private Response write(String key, String value, String request) {
+        Response response = call(request);
+        if (response.hasStatus("written")) {
+            history.addAcknowledged(
+                    new ClientHistory.AcknowledgedWrite(
+                            key,
+                            value,
+                            Long.parseLong(response.words().get(1)),
+                            response.invokedNanos(),
+                            response.returnedNanos().orElseThrow()));
+        }
+        return response;
     }
 
     private Response call(String request) {

@@ -48,13 +48,9 @@ final class RoundVerifier {
         contents.forEach((node, content) -> {
             List<String> lost = new ArrayList<>();
             Map<String, ClientHistory.AcknowledgedWrite> newest = new HashMap<>();
-            history.acknowledged()
-                    .forEach(write ->
-                            newest.merge(
-                                    write.key(),
-                                    write,
-                                    (first, second) ->
-                                            first.revision() > second.revision() ? first : second));
+            for (ClientHistory.AcknowledgedWrite write : history.acknowledged()) {
+                newest.merge(write.key(), write, (a, b) -> a.revision() > b.revision() ? a : b);
+            }
             newest.forEach((key, write) -> {
                 ChaosCluster.StoredValue stored = content.get(key);
                 if (!reflectsWrite(stored, write)) {
@@ -85,15 +81,11 @@ final class RoundVerifier {
         contents.forEach((node, content) ->
                 contents.forEach((other, otherContent) ->
                         content.forEach((key, stored) -> {
-                            if (!stored.equals(otherContent.get(key))) {
+                            var otherStored = otherContent.get(key);
+                            if (!stored.equals(otherStored)) {
                                 differences.add(
                                         "%s is %s at node %d and %s at node %d"
-                                                .formatted(
-                                                        key,
-                                                        stored,
-                                                        node,
-                                                        otherContent.get(key),
-                                                        other));
+                                                .formatted(key, stored, node, otherStored, other));
                             }
                         })));
         report("nodes disagree", differences);
@@ -133,13 +125,8 @@ final class RoundVerifier {
 
     private void report(String summary, List<String> cases) {
         if (!cases.isEmpty()) {
-            anomalies.add(
-                    "%s (%d): %s"
-                            .formatted(
-                                    summary,
-                                    cases.size(),
-                                    String.join(
-                                            "; ", cases.stream().limit(MAX_EXAMPLES).toList())));
+            String examples = String.join("; ", cases.stream().limit(MAX_EXAMPLES).toList());
+            anomalies.add("%s (%d): %s".formatted(summary, cases.size(), examples));
         }
     }
 }

@@ -65,9 +65,7 @@ final class SoakRun {
                         Optional.empty(),
                         Optional.empty())) {
             cluster.startAll();
-            for (int node : cluster.nodes()) {
-                cluster.awaitReady(node, READY_TIMEOUT);
-            }
+            cluster.awaitAllReady(READY_TIMEOUT);
             SteadyLoad load =
                     new SteadyLoad(cluster.nodes().stream().map(cluster::clientAddress).toList());
             load.start();
@@ -79,13 +77,10 @@ final class SoakRun {
                 Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
                 if (elapsed.toMinutes() > minutes) {
                     minutes = elapsed.toMinutes();
+                    String usage = describeLatestSamples();
                     progress.accept(
                             "minute %d: %d written, %d failed; %s"
-                                    .formatted(
-                                            minutes,
-                                            load.written(),
-                                            load.failed(),
-                                            describeLatestSamples()));
+                                    .formatted(minutes, load.written(), load.failed(), usage));
                 }
             }
             load.stop();
@@ -97,18 +92,14 @@ final class SoakRun {
 
     private void sampleNodes(ChaosCluster cluster) throws IOException {
         for (int node : cluster.nodes()) {
-            try (LineProtocolClient client =
-                    new LineProtocolClient(cluster.clientAddress(node), REQUEST_TIMEOUT)) {
-                List<String> words = client.call("gauge");
-                samplesByNode
-                        .computeIfAbsent(node, key -> new ArrayList<>())
-                        .add(
-                                new ResourceSample(
-                                        Long.parseLong(words.get(0)),
-                                        Long.parseLong(words.get(1)),
-                                        Long.parseLong(words.get(2)),
-                                        sizeBytes(cluster.dataDirectory(node))));
-            }
+            List<String> words = cluster.call(node, "gauge", REQUEST_TIMEOUT);
+            var sample =
+                    new ResourceSample(
+                            Long.parseLong(words.get(0)),
+                            Long.parseLong(words.get(1)),
+                            Long.parseLong(words.get(2)),
+                            sizeBytes(cluster.dataDirectory(node)));
+            samplesByNode.computeIfAbsent(node, key -> new ArrayList<>()).add(sample);
         }
     }
 
@@ -118,13 +109,10 @@ final class SoakRun {
             List<ResourceSample> afterWarmUp =
                     samples.subList(samples.size() / WARM_UP_DIVISOR, samples.size());
             for (Metric metric : Metric.ALL) {
-                metric
-                        .limit()
-                        .violations(afterWarmUp.stream().map(metric::valueIn).toList())
-                        .stream()
-                        .map(violation ->
-                                "node %d: %s %s".formatted(node, metric.unit(), violation))
-                        .forEach(violations::add);
+                List<Double> values = afterWarmUp.stream().map(metric::valueIn).toList();
+                for (String violation : metric.limit().violations(values)) {
+                    violations.add("node %d: %s %s".formatted(node, metric.unit(), violation));
+                }
             }
         });
         return violations;

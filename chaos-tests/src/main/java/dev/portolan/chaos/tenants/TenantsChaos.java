@@ -10,7 +10,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,9 +60,7 @@ public final class TenantsChaos implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Path directory = workDirectory.resolve("tenants").toAbsolutePath();
-        DirectoryTrees.delete(directory);
-        Files.createDirectories(directory);
+        Path directory = DirectoryTrees.recreate(workDirectory.resolve("tenants"));
         String resultColumns;
         try (var federation = new SharedFederation(directory)) {
             federation.start();

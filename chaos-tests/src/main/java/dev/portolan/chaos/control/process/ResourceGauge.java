@@ -25,10 +25,7 @@ final class ResourceGauge {
                                 instanceof UnixOperatingSystemMXBean system
                         ? system.getOpenFileDescriptorCount()
                         : 0;
-        return memoryBytes
-                + " "
-                + ManagementFactory.getThreadMXBean().getThreadCount()
-                + " "
-                + openFiles;
+        int threads = ManagementFactory.getThreadMXBean().getThreadCount();
+        return memoryBytes + " " + threads + " " + openFiles;
     }
 }
