@@ -9,6 +9,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntUnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
@@ -28,11 +30,7 @@ public final class PowerCut {
     }
 
     /** Decides which unsynced changes survive. */
-    private interface LossModel {
-        boolean isLost();
-
-        int survivingEntryChanges(int count);
-    }
+    private record LossModel(BooleanSupplier isLost, IntUnaryOperator survivingEntryChanges) {}
 
     private final EntryDurability entryDurability;
     private final LossModel lossModel;
@@ -47,36 +45,13 @@ public final class PowerCut {
      * likely one.
      */
     public static PowerCut losingAll(EntryDurability entryDurability) {
-        return new PowerCut(
-                entryDurability,
-                new LossModel() {
-                    @Override
-                    public boolean isLost() {
-                        return true;
-                    }
-
-                    @Override
-                    public int survivingEntryChanges(int count) {
-                        return 0;
-                    }
-                });
+        return new PowerCut(entryDurability, new LossModel(() -> true, _ -> 0));
     }
 
     /** Returns a power cut that loses a random part of the unsynced changes. */
     public static PowerCut losingSome(EntryDurability entryDurability, RandomGenerator random) {
-        return new PowerCut(
-                entryDurability,
-                new LossModel() {
-                    @Override
-                    public boolean isLost() {
-                        return random.nextBoolean();
-                    }
-
-                    @Override
-                    public int survivingEntryChanges(int count) {
-                        return random.nextInt(count + 1);
-                    }
-                });
+        var lossModel = new LossModel(random::nextBoolean, count -> random.nextInt(count + 1));
+        return new PowerCut(entryDurability, lossModel);
     }
 
     /** Rolls back the lost changes in the directory, then discards the undo log. */
@@ -92,14 +67,12 @@ public final class PowerCut {
             Path file = rollback.find(entry.getKey());
             if (file != null && !entry.getValue().isEmpty()) {
                 files++;
-                pages += entry.getValue().undo(file, lossModel::isLost);
+                pages += entry.getValue().undo(file, lossModel.isLost());
             }
         }
-        List<UndoRecord> lost =
-                unsynced.entryChanges()
-                        .subList(
-                                lossModel.survivingEntryChanges(unsynced.entryChanges().size()),
-                                unsynced.entryChanges().size());
+        List<UndoRecord> changes = unsynced.entryChanges();
+        int surviving = lossModel.survivingEntryChanges().applyAsInt(changes.size());
+        List<UndoRecord> lost = changes.subList(surviving, changes.size());
         rollback.undo(lost.reversed());
         Files.deleteIfExists(logFile);
         DirectoryRollback.deleteTree(retainedDirectory);

@@ -1,5 +1,7 @@
 package dev.portolan.chaos.dns;
 
+import com.google.common.collect.Lists;
+
 import dev.portolan.dns.plugin.DnsTransport;
 
 import org.slf4j.Logger;
@@ -59,9 +61,8 @@ final class FuzzSocketClient {
         try (var socket = new DatagramSocket()) {
             socket.connect(server);
             socket.setSoTimeout((int) UDP_RECEIVE_TIMEOUT.toMillis());
-            for (int batchStart = 0; batchStart < sent.size(); batchStart += BATCH_SIZE) {
-                for (byte[] packet :
-                        sent.subList(batchStart, Math.min(sent.size(), batchStart + BATCH_SIZE))) {
+            for (List<byte[]> batch : Lists.partition(sent, BATCH_SIZE)) {
+                for (byte[] packet : batch) {
                     socket.send(new DatagramPacket(packet, Math.min(packet.length, MAX_UDP_BYTES)));
                 }
                 violations.addAll(receive(socket, sent));
@@ -94,10 +95,9 @@ final class FuzzSocketClient {
     List<String> sendOverTcp(List<byte[]> packets) throws IOException {
         List<byte[]> sent = withSequentialIds(packets);
         List<String> violations = new ArrayList<>();
-        for (int batchStart = 0; batchStart < sent.size(); batchStart += BATCH_SIZE) {
+        for (List<byte[]> batch : Lists.partition(sent, BATCH_SIZE)) {
             var stream = new RawMessageWriter();
-            sent.subList(batchStart, Math.min(sent.size(), batchStart + BATCH_SIZE))
-                    .forEach(stream::writeLengthPrefixed);
+            batch.forEach(stream::writeLengthPrefixed);
             stream.writeShort(1000).writeByte(0);
             try (Socket socket = new Socket()) {
                 socket.connect(server, (int) TIMEOUT.toMillis());
@@ -158,11 +158,9 @@ final class FuzzSocketClient {
                             && FuzzedServer.PROBE_ADDRESS.equals(
                                     address.getAddress().getHostAddress());
             if (!isCorrect) {
+                String transport = tcp ? "TCP" : "UDP";
                 violations.add(
-                        "wrong response to a valid query over "
-                                + (tcp ? "TCP" : "UDP")
-                                + ": "
-                                + response);
+                        "wrong response to a valid query over " + transport + ": " + response);
             }
         }
         return violations;
@@ -172,10 +170,8 @@ final class FuzzSocketClient {
         var resolver = new SimpleResolver(server);
         resolver.setTCP(tcp);
         resolver.setTimeout(TIMEOUT.dividedBy(ATTEMPTS));
-        var query =
-                Message.newQuery(
-                        Record.newRecord(
-                                Name.fromString(FuzzedServer.PROBE_NAME), Type.A, DClass.IN));
+        Name name = Name.fromString(FuzzedServer.PROBE_NAME);
+        var query = Message.newQuery(Record.newRecord(name, Type.A, DClass.IN));
         for (int attempt = 1; ; attempt++) {
             try {
                 return resolver.send(query);

@@ -1,5 +1,7 @@
 package dev.portolan.chaos.dns;
 
+import com.google.common.io.Resources;
+
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;
@@ -16,7 +18,6 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,22 +80,16 @@ final class FuzzedServer implements AutoCloseable {
                 readResource("Corefile")
                         .replace("FOLDER", directory.toAbsolutePath().toString())
                         .replace("UPSTREAM", "127.0.0.1:" + upstream.port());
-        var server =
-                new FuzzedServer(
+        var udp = new UdpSettings(true, Optional.empty(), 0);
+        DnsServer dns =
+                DnsServer.start(
+                        new DnsOptions(0, "127.0.0.1", Optional.empty(), udp),
+                        Corefile.parse(corefile),
                         store,
-                        upstream,
                         registry,
-                        DnsServer.start(
-                                new DnsOptions(
-                                        0,
-                                        "127.0.0.1",
-                                        Optional.empty(),
-                                        new UdpSettings(true, Optional.empty(), 0)),
-                                Corefile.parse(corefile),
-                                store,
-                                registry,
-                                Clock.systemUTC(),
-                                new SplittableRandom(1)));
+                        Clock.systemUTC(),
+                        new SplittableRandom(1));
+        var server = new FuzzedServer(store, upstream, registry, dns);
         server.awaitCatalog();
         return server;
     }
@@ -143,12 +138,8 @@ final class FuzzedServer implements AutoCloseable {
     }
 
     private static String readResource(String name) throws IOException {
-        try (InputStream input = FuzzedServer.class.getResourceAsStream(name)) {
-            if (input == null) {
-                throw new IllegalStateException("missing class path resource " + name);
-            }
-            return new String(input.readAllBytes(), StandardCharsets.UTF_8);
-        }
+        return Resources.toString(
+                Resources.getResource(FuzzedServer.class, name), StandardCharsets.UTF_8);
     }
 
     int port() {

@@ -40,10 +40,8 @@ final class GarbageUpstream implements AutoCloseable {
     }
 
     static GarbageUpstream open() throws IOException {
-        var upstream =
-                new GarbageUpstream(
-                        new DatagramSocket(
-                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
+        var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        var upstream = new GarbageUpstream(new DatagramSocket(address));
         Thread.ofPlatform().daemon().name("garbage-upstream").start(upstream::run);
         return upstream;
     }
@@ -112,11 +110,8 @@ final class GarbageUpstream implements AutoCloseable {
     }
 
     private void send(byte[] response, DatagramPacket request) throws IOException {
-        socket.send(
-                new DatagramPacket(
-                        response,
-                        Math.min(response.length, MAX_UDP_BYTES),
-                        request.getSocketAddress()));
+        int length = Math.min(response.length, MAX_UDP_BYTES);
+        socket.send(new DatagramPacket(response, length, request.getSocketAddress()));
     }
 
     private static Message responseTo(Message query, RandomGenerator random) throws IOException {

@@ -46,17 +46,15 @@ final class HeldConnections implements AutoCloseable {
     /** Replaces the previous unread watches. Each one must be accepted or throttled. */
     void openWatches(int port, String collection) throws TimeoutException {
         closeWatches();
-        HttpClient http =
-                federation
-                        .vertx()
-                        .createHttpClient(
-                                new HttpClientOptions()
-                                        .setSsl(true)
-                                        .setTrustAll(true)
-                                        .setUseAlpn(true)
-                                        .setProtocolVersion(HttpVersion.HTTP_2)
-                                        .setHttp2MultiplexingLimit(WATCHES / CONNECTIONS),
-                                new PoolOptions().setHttp2MaxSize(CONNECTIONS));
+        var options =
+                new HttpClientOptions()
+                        .setSsl(true)
+                        .setTrustAll(true)
+                        .setUseAlpn(true)
+                        .setProtocolVersion(HttpVersion.HTTP_2)
+                        .setHttp2MultiplexingLimit(WATCHES / CONNECTIONS);
+        var pool = new PoolOptions().setHttp2MaxSize(CONNECTIONS);
+        HttpClient http = federation.vertx().createHttpClient(options, pool);
         watchClient = http;
         String token = federation.client(SharedFederation.ATTACKER).token();
         List<Future<HttpClientResponse>> responses = new ArrayList<>();
@@ -69,11 +67,9 @@ final class HeldConnections implements AutoCloseable {
                                             .map(HeldConnections::leaveUnread)));
         }
         for (Future<HttpClientResponse> response : responses) {
-            new TenantClient.Response(
-                            response.await(TenantClient.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                                    .statusCode(),
-                            "a watch")
-                    .expect(200, 429);
+            int status =
+                    response.await(TenantClient.TIMEOUT.toSeconds(), TimeUnit.SECONDS).statusCode();
+            new TenantClient.Response(status, "a watch").expect(200, 429);
         }
     }
 

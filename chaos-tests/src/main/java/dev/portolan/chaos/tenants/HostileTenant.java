@@ -76,53 +76,31 @@ final class HostileTenant implements AutoCloseable {
     }
 
     private void exhaustResources() throws InterruptedException {
-        attack(
-                "CEL memory bomb",
-                () ->
-                        expectCelRejected(
-                                "['"
-                                        + "x".repeat(1_000)
-                                        + "']"
-                                        + ".map(a,a+a+a+a+a+a+a+a+a+a)".repeat(6)
-                                        + " == []"));
-        attack(
-                "CEL time bomb",
-                () ->
-                        expectCelRejected(
-                                "[0,1,2,3,4,5,6,7,8,9].all(a, ".repeat(9)
-                                        + "true"
-                                        + ")".repeat(9)));
+        String memoryBomb =
+                "['"
+                        + "x".repeat(1_000)
+                        + "']"
+                        + ".map(a,a+a+a+a+a+a+a+a+a+a)".repeat(6)
+                        + " == []";
+        attack("CEL memory bomb", () -> expectCelRejected(memoryBomb));
+        String timeBomb = "[0,1,2,3,4,5,6,7,8,9].all(a, ".repeat(9) + "true" + ")".repeat(9);
+        attack("CEL time bomb", () -> expectCelRejected(timeBomb));
         attack(
                 "CEL regex bomb",
                 () -> expectCelRejected("cluster.name.matches('((a{1000}){1000}){1000}')"));
         attack("JSON patch that doubles 24 times", this::doublingPatch);
         attack("1,000 unread watches, then a large ConfigMap", this::unreadWatches);
-        attack(
+        submitInvalid(
                 "quantity with a million digits",
-                () ->
-                        client.create(
-                                        TenantObject.deployment(
-                                                ATTACKER, "digits", "1", "9".repeat(1_000_000)))
-                                .expect(400, 422));
-        attack(
+                TenantObject.deployment(ATTACKER, "digits", "1", "9".repeat(1_000_000)));
+        submitInvalid(
                 "replicas: 1e999999999",
-                () ->
-                        client.create(
-                                        TenantObject.deployment(
-                                                ATTACKER, "exponent", "1e999999999", "1"))
-                                .expect(400, 422));
+                TenantObject.deployment(ATTACKER, "exponent", "1e999999999", "1"));
         attack("incomplete header", () -> connections.sendPartialHeader(federation.apiPort(round)));
-        attack(
+        submitInvalid(
                 "Secret that is not base64",
-                () ->
-                        client.create(
-                                        new TenantObject(
-                                                "v1",
-                                                "Secret",
-                                                ATTACKER,
-                                                "plain",
-                                                "`data`: {`password`: `hunter2!`}"))
-                                .expect(400, 422));
+                new TenantObject(
+                        "v1", "Secret", ATTACKER, "plain", "`data`: {`password`: `hunter2!`}"));
         attack("backlog of huge workloads", this::hugeWorkloads);
         if (round % ROUNDS_PER_FILL == 0) {
             attack("full namespace", this::fillNamespace);
@@ -130,19 +108,14 @@ final class HostileTenant implements AutoCloseable {
     }
 
     private void escalatePrivileges() throws InterruptedException {
-        attack(
-                "policy that selects RoleBindings",
-                () ->
-                        client.create(
-                                        new TenantObject(
-                                                TenantObject.PORTOLAN,
-                                                "PlacementPolicy",
-                                                ATTACKER,
-                                                "bindings",
-                                                "`spec`: {`resourceSelectors`: [{`apiVersion`: `"
-                                                        + TenantObject.RBAC
-                                                        + "`, `kind`: `RoleBinding`}]}"))
-                                .expect(403));
+        String selector =
+                "`spec`: {`resourceSelectors`: [{`apiVersion`: `"
+                        + TenantObject.RBAC
+                        + "`, `kind`: `RoleBinding`}]}";
+        var policy =
+                new TenantObject(
+                        TenantObject.PORTOLAN, "PlacementPolicy", ATTACKER, "bindings", selector);
+        attack("policy that selects RoleBindings", () -> client.create(policy).expect(403));
         for (TenantObject quota : TenantObject.quotas(ATTACKER)) {
             attack("delete a " + quota.kind(), () -> client.delete(quota.path()).expect(403));
         }
@@ -178,6 +151,10 @@ final class HostileTenant implements AutoCloseable {
         } catch (IOException | TimeoutException | RuntimeException e) {
             findings.accept(name + ": " + e);
         }
+    }
+
+    private void submitInvalid(String name, TenantObject object) throws InterruptedException {
+        attack(name, () -> client.create(object).expect(400, 422));
     }
 
     private void expectCelRejected(String expression) throws IOException, InterruptedException {
@@ -242,12 +219,11 @@ final class HostileTenant implements AutoCloseable {
     private void listNodes() throws IOException, InterruptedException {
         // Call as the accomplice, who also lacks permission to list nodes but is not being
         // throttled.
+        String method = "/portolan.nodes.v1.NodeService/ListNodes";
         String status =
                 federation
                         .client(ACCOMPLICE)
-                        .grpcRefusal(
-                                federation.grpcPort(round),
-                                "/portolan.nodes.v1.NodeService/ListNodes")
+                        .grpcRefusal(federation.grpcPort(round), method)
                         .orElse("OK");
         if (!status.equals(GRPC_PERMISSION_DENIED)) {
             throw new IllegalStateException("expected PERMISSION_DENIED, got " + status);

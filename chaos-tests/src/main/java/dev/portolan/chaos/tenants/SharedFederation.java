@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -137,17 +138,13 @@ final class SharedFederation implements AutoCloseable {
                                 "{name: n%d, address: \"127.0.0.1:%d\"}"
                                         .formatted(i, raftPorts.get(i)))
                         .toList();
-        List<String> tokens =
-                clients.keySet().stream()
-                        .map(user ->
-                                "{user: %s, tokenFile: \"%s\", groups: [\"%s\"]}"
-                                        .formatted(
-                                                user,
-                                                directory.resolve(user + ".token"),
-                                                user.equals(ADMINISTRATOR)
-                                                        ? "system:masters"
-                                                        : "tenants"))
-                        .toList();
+        List<String> tokens = new ArrayList<>();
+        for (String user : clients.keySet()) {
+            Path file = directory.resolve(user + ".token");
+            String group = user.equals(ADMINISTRATOR) ? "system:masters" : "tenants";
+            tokens.add(
+                    "{user: %s, tokenFile: \"%s\", groups: [\"%s\"]}".formatted(user, file, group));
+        }
         Path settings =
                 Files.writeString(
                         directory.resolve("n" + node + ".yaml"),
@@ -187,23 +184,14 @@ final class SharedFederation implements AutoCloseable {
 
     private void join(SimulatedCluster member) throws IOException, InterruptedException {
         String name = member.name().value();
-        create(
-                new TenantObject(
-                        "v1",
-                        "Secret",
-                        "portolan-system",
-                        name,
-                        "`stringData`: "
-                                + Json.tree(Map.of("kubeconfig", member.kubeconfig().toYaml()))));
-        var cluster =
-                new TenantObject(
-                        TenantObject.PORTOLAN,
-                        "MemberCluster",
-                        "",
-                        name,
-                        "`spec`: {`credentialsRef`: {`namespace`: `portolan-system`, `name`: `"
-                                + name
-                                + "`}}");
+        String data =
+                "`stringData`: " + Json.tree(Map.of("kubeconfig", member.kubeconfig().toYaml()));
+        create(new TenantObject("v1", "Secret", "portolan-system", name, data));
+        String spec =
+                "`spec`: {`credentialsRef`: {`namespace`: `portolan-system`, `name`: `"
+                        + name
+                        + "`}}";
+        var cluster = new TenantObject(TenantObject.PORTOLAN, "MemberCluster", "", name, spec);
         create(cluster);
         awaitOnAllNodes(
                 cluster.path(),
@@ -213,14 +201,10 @@ final class SharedFederation implements AutoCloseable {
     }
 
     private void addTenants() throws IOException, InterruptedException {
-        create(
-                new TenantObject(
-                        TenantObject.RBAC,
-                        "ClusterRole",
-                        "",
-                        "tenant-placer",
-                        "`rules`: [{`apiGroups`: [`portolan.dev`], `resources`: [`memberclusters`],"
-                                + " `verbs`: [`place`]}]"));
+        String rules =
+                "`rules`: [{`apiGroups`: [`portolan.dev`], `resources`: [`memberclusters`],"
+                        + " `verbs`: [`place`]}]";
+        create(new TenantObject(TenantObject.RBAC, "ClusterRole", "", "tenant-placer", rules));
         for (String tenant : List.of(ATTACKER, VICTIM)) {
             create(new TenantObject("v1", "Namespace", "", tenant, "`spec`: {}"));
             create(TenantObject.binding("", tenant, "tenant-placer"));
@@ -233,13 +217,8 @@ final class SharedFederation implements AutoCloseable {
         for (TenantObject quota : TenantObject.quotas(ATTACKER)) {
             create(quota);
         }
-        create(
-                new TenantObject(
-                        TenantObject.PORTOLAN,
-                        "ZoneDelegation",
-                        "",
-                        "example",
-                        "`spec`: {`zone`: `example.org`, `namespaces`: [`*`]}"));
+        String zone = "`spec`: {`zone`: `example.org`, `namespaces`: [`*`]}";
+        create(new TenantObject(TenantObject.PORTOLAN, "ZoneDelegation", "", "example", zone));
         create(TenantObject.configMap(VICTIM, "counter", "0"));
         create(TenantObject.dnsRecord(VICTIM, "A", "192.0.2.1"));
     }
