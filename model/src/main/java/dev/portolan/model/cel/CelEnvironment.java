@@ -17,7 +17,7 @@ import dev.cel.parser.CelStandardMacro;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
 
 /**
  * The variables and functions that an expression may use. Immutable and thread-safe.
@@ -46,13 +46,13 @@ public final class CelEnvironment {
 
     private static final CelEnvironment KUBERNETES =
             new CelEnvironment(true, Map.of(), Map.of())
-                    .withFunctions(StringFunctions.OVERLOADS)
-                    .withFunctions(ListFunctions.OVERLOADS)
-                    .withFunctions(QuantityFunctions.OVERLOADS)
-                    .withFunctions(UrlFunctions.OVERLOADS)
-                    .withFunctions(NetworkFunctions.OVERLOADS)
-                    .withFunctions(FormatFunctions.OVERLOADS)
-                    .withFunctions(SemverFunctions.OVERLOADS);
+                    .withFunctions(StringFunctions::addTo)
+                    .withFunctions(ListFunctions::addTo)
+                    .withFunctions(QuantityFunctions::addTo)
+                    .withFunctions(UrlFunctions::addTo)
+                    .withFunctions(NetworkFunctions::addTo)
+                    .withFunctions(FormatFunctions::addTo)
+                    .withFunctions(SemverFunctions::addTo);
 
     private final boolean extendedSyntax;
     private final Map<String, ValueType> variables;
@@ -88,15 +88,10 @@ public final class CelEnvironment {
         return new CelEnvironment(extendedSyntax, all, functions);
     }
 
-    public CelEnvironment withFunctions(List<CelOverload> overloads) {
-        var all = new HashMap<>(functions);
-        for (CelOverload overload : overloads) {
-            all.merge(
-                    overload.function(),
-                    List.of(overload),
-                    (old, added) -> Stream.concat(old.stream(), added.stream()).toList());
-        }
-        return new CelEnvironment(extendedSyntax, variables, all);
+    public CelEnvironment withFunctions(Consumer<CelLibrary> additions) {
+        var library = new CelLibrary(functions);
+        additions.accept(library);
+        return new CelEnvironment(extendedSyntax, variables, library.functions());
     }
 
     /**
@@ -107,12 +102,8 @@ public final class CelEnvironment {
     public CelProgram compile(String text) {
         CelCompiler compiler = newCompiler();
         CelAbstractSyntaxTree parsed = parse(compiler, text);
-        if (CelNavigableAst.fromAst(parsed)
-                        .getRoot()
-                        .allNodes()
-                        .filter(node -> isComputedMap(node.expr()))
-                        .count()
-                > MAX_COMPUTED_MAPS) {
+        var nodes = CelNavigableAst.fromAst(parsed).getRoot().allNodes();
+        if (nodes.filter(node -> isComputedMap(node.expr())).count() > MAX_COMPUTED_MAPS) {
             throw new CelException(
                     "an expression may build at most "
                             + MAX_COMPUTED_MAPS

@@ -66,7 +66,7 @@ public final class CelOverload {
     private final CelOverloadDecl declaration;
     private final Body body;
 
-    public CelOverload(String signature, Body body) {
+    CelOverload(String signature, Body body) {
         Matcher parts = SIGNATURE.matcher(signature);
         if (!parts.matches()) {
             throw new IllegalArgumentException("not a signature: " + signature);

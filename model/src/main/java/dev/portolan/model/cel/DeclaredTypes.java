@@ -1,5 +1,6 @@
 package dev.portolan.model.cel;
 
+import com.google.common.collect.ImmutableBiMap;
 import com.google.common.collect.ImmutableCollection;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
@@ -24,8 +25,8 @@ import java.util.stream.Stream;
 @SuppressWarnings("Immutable") // One instance serves one compilation, on one thread.
 final class DeclaredTypes implements CelTypeProvider {
     private static final int MAX_RESULT_DEPTH = 16;
-    private static final Map<ValueType.Scalar, CelType> SCALARS =
-            Map.of(
+    private static final ImmutableBiMap<ValueType.Scalar, CelType> SCALARS =
+            ImmutableBiMap.of(
                     ValueType.Scalar.DYN,
                     SimpleType.DYN,
                     ValueType.Scalar.BOOL,
@@ -68,15 +69,11 @@ final class DeclaredTypes implements CelTypeProvider {
                         .flatMap(field ->
                                 Stream.of(field, "__" + field + "__", JsonValues.escape(field)))
                         .collect(ImmutableSet.toImmutableSet());
-        CelType struct =
-                StructType.create(
-                        name,
-                        names,
-                        field ->
-                                Optional.ofNullable(
-                                                object.fields()
-                                                        .get(JsonValues.jsonName(object, field)))
-                                        .map(this::declare));
+        StructType.FieldResolver fields =
+                field ->
+                        Optional.ofNullable(object.fields().get(JsonValues.jsonName(object, field)))
+                                .map(this::declare);
+        CelType struct = StructType.create(name, names, fields);
         byName.put(name, struct);
         return struct;
     }
@@ -96,12 +93,7 @@ final class DeclaredTypes implements CelTypeProvider {
                     new ValueType.OptionalOf(nearest(optional.parameters().getFirst(), depth - 1));
             case MapType map when map.keyType().equals(SimpleType.STRING) ->
                     new ValueType.MapOf(nearest(map.valueType(), depth - 1));
-            default ->
-                    SCALARS.entrySet().stream()
-                            .filter(entry -> entry.getValue().equals(type))
-                            .map(Map.Entry::getKey)
-                            .findAny()
-                            .orElse(ValueType.Scalar.DYN);
+            default -> Objects.requireNonNullElse(SCALARS.inverse().get(type), ValueType.DYN);
         };
     }
 

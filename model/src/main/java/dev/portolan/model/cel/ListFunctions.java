@@ -6,78 +6,44 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /** Kubernetes' list library, and CEL's extensions for lists and sets. */
 final class ListFunctions {
-    static final List<CelOverload> OVERLOADS =
-            List.of(
-                    new CelOverload(
-                            "list<A>.isSorted(): bool",
-                            a ->
-                                    IntStream.range(1, a.list(0).size())
-                                            .allMatch(i ->
-                                                    CelValues.compare(
-                                                                    a.list(0).get(i - 1),
-                                                                    a.list(0).get(i),
-                                                                    a.budget())
-                                                            <= 0)),
-                    new CelOverload("list<A>.sum(): A", ListFunctions::sum),
-                    new CelOverload("list<A>.min(): A", a -> extreme(a, "min", -1)),
-                    new CelOverload("list<A>.max(): A", a -> extreme(a, "max", 1)),
-                    new CelOverload(
-                            "list<A>.indexOf(A): int",
-                            a -> (long) CelValues.indexOf(a.list(0), a.get(1), a.budget())),
-                    new CelOverload(
-                            "list<A>.lastIndexOf(A): int",
-                            a -> {
-                                int fromEnd =
-                                        CelValues.indexOf(
-                                                Lists.reverse(a.list(0)), a.get(1), a.budget());
-                                return fromEnd < 0 ? -1L : a.list(0).size() - 1L - fromEnd;
-                            }),
-                    new CelOverload("list<A>.slice(int, int): list<A>", ListFunctions::slice),
-                    new CelOverload(
-                            "list<A>.reverse(): list<A>",
-                            a -> copy(Lists.reverse(a.list(0)), a.budget())),
-                    new CelOverload(
-                            "list<A>.sort(): list<A>",
-                            a -> sortByKeys(a.list(0), a.list(0), a.budget())),
-                    new CelOverload("list<A>.distinct(): list<A>", ListFunctions::distinct),
-                    new CelOverload(
-                            "list<list<A>>.flatten(): list<A>",
-                            a -> flatten(a.list(0), 1, new ArrayList<>(), a.budget())),
-                    new CelOverload(
-                            "list<dyn>.flatten(int): list<dyn>",
-                            a -> flatten(a.list(0), a.integer(1), new ArrayList<>(), a.budget())),
-                    new CelOverload(
-                            "lists::range(int): list<int>",
-                            a -> {
-                                a.budget().allocateElements(Math.max(0, a.integer(0)));
-                                return java.util.stream.LongStream.range(0, a.integer(0))
-                                        .boxed()
-                                        .toList();
-                            }),
-                    new CelOverload(
-                            "sets::contains(list<A>, list<A>): bool",
-                            a -> containsAll(a.list(0), a.list(1), a.budget())),
-                    new CelOverload(
-                            "sets::equivalent(list<A>, list<A>): bool",
-                            a ->
-                                    containsAll(a.list(0), a.list(1), a.budget())
-                                            && containsAll(a.list(1), a.list(0), a.budget())),
-                    new CelOverload(
-                            "sets::intersects(list<A>, list<A>): bool",
-                            a ->
-                                    !a.list(0).isEmpty()
-                                            && a.list(1).stream()
-                                                    .anyMatch(element ->
-                                                            CelValues.indexOf(
-                                                                            a.list(0),
-                                                                            element,
-                                                                            a.budget())
-                                                                    >= 0)));
-
     private ListFunctions() {}
+
+    static void addTo(CelLibrary library) {
+        library.add("list<A>.isSorted(): bool", a -> isSorted(a.list(0), a.budget()));
+        library.add("list<A>.sum(): A", ListFunctions::sum);
+        library.add("list<A>.min(): A", a -> extreme(a, "min", -1));
+        library.add("list<A>.max(): A", a -> extreme(a, "max", 1));
+        library.add(
+                "list<A>.indexOf(A): int",
+                a -> (long) CelValues.indexOf(a.list(0), a.get(1), a.budget()));
+        library.add("list<A>.lastIndexOf(A): int", ListFunctions::lastIndexOf);
+        library.add("list<A>.slice(int, int): list<A>", ListFunctions::slice);
+        library.add("list<A>.reverse(): list<A>", a -> copy(Lists.reverse(a.list(0)), a.budget()));
+        library.add("list<A>.sort(): list<A>", a -> sortByKeys(a.list(0), a.list(0), a.budget()));
+        library.add("list<A>.distinct(): list<A>", ListFunctions::distinct);
+        library.add(
+                "list<list<A>>.flatten(): list<A>",
+                a -> flatten(a.list(0), 1, new ArrayList<>(), a.budget()));
+        library.add(
+                "list<dyn>.flatten(int): list<dyn>",
+                a -> flatten(a.list(0), a.integer(1), new ArrayList<>(), a.budget()));
+        library.add("lists::range(int): list<int>", a -> range(a.integer(0), a.budget()));
+        library.add(
+                "sets::contains(list<A>, list<A>): bool",
+                a -> containsAll(a.list(0), a.list(1), a.budget()));
+        library.add(
+                "sets::equivalent(list<A>, list<A>): bool",
+                a ->
+                        containsAll(a.list(0), a.list(1), a.budget())
+                                && containsAll(a.list(1), a.list(0), a.budget()));
+        library.add(
+                "sets::intersects(list<A>, list<A>): bool",
+                a -> !a.list(0).isEmpty() && containsAny(a.list(0), a.list(1), a.budget()));
+    }
 
     private static Object sum(CelOverload.Arguments a) {
         a.budget().charge(a.list(0).size());
@@ -100,6 +66,21 @@ final class ListFunctions {
                                 ? next
                                 : best)
                 .orElseThrow(() -> new CelException(name + " called on empty list"));
+    }
+
+    private static boolean isSorted(List<?> list, CelBudget budget) {
+        return IntStream.range(1, list.size())
+                .allMatch(i -> CelValues.compare(list.get(i - 1), list.get(i), budget) <= 0);
+    }
+
+    private static long lastIndexOf(CelOverload.Arguments a) {
+        int fromEnd = CelValues.indexOf(Lists.reverse(a.list(0)), a.get(1), a.budget());
+        return fromEnd < 0 ? -1L : a.list(0).size() - 1L - fromEnd;
+    }
+
+    private static List<Long> range(long end, CelBudget budget) {
+        budget.allocateElements(Math.max(0, end));
+        return LongStream.range(0, end).boxed().toList();
     }
 
     private static Object slice(CelOverload.Arguments a) {
@@ -166,5 +147,9 @@ final class ListFunctions {
 
     private static boolean containsAll(List<?> list, List<?> elements, CelBudget budget) {
         return elements.stream().allMatch(element -> CelValues.indexOf(list, element, budget) >= 0);
+    }
+
+    private static boolean containsAny(List<?> list, List<?> elements, CelBudget budget) {
+        return elements.stream().anyMatch(element -> CelValues.indexOf(list, element, budget) >= 0);
     }
 }

@@ -28,51 +28,6 @@ final class NetworkFunctions {
                     .map(NetworkFunctions::range)
                     .toList();
 
-    static final List<CelOverload> OVERLOADS =
-            List.of(
-                    ParsingFunctions.parsing("ip(string): IP", a -> address(a.get(0))),
-                    ParsingFunctions.testing("isIP(string): bool", a -> address(a.get(0))),
-                    ParsingFunctions.parsing(
-                            "ip::isCanonical(string): bool",
-                            a -> address(a.get(0)).toString().equals(a.text(0))),
-                    new CelOverload("string(IP): string", a -> a.get(0).toString()),
-                    new CelOverload(
-                            "IP.family(): int",
-                            a -> address(a.get(0)).bits() == IpAddress.IPV4_BITS ? 4L : 6L),
-                    within("isUnspecified", "0.0.0.0/32", "::/128"),
-                    within("isLoopback", "127.0.0.0/8", "::1/128"),
-                    within("isLinkLocalUnicast", "169.254.0.0/16", "fe80::/10"),
-                    ParsingFunctions.parsing(
-                            "IP.isLinkLocalMulticast(): bool",
-                            a ->
-                                    LINK_LOCAL_MULTICAST.stream()
-                                            .anyMatch(range -> range.contains(address(a.get(0))))),
-                    ParsingFunctions.parsing(
-                            "IP.isGlobalUnicast(): bool",
-                            a ->
-                                    NOT_GLOBAL_UNICAST.stream()
-                                            .noneMatch(range -> range.contains(address(a.get(0))))),
-                    ParsingFunctions.parsing("cidr(string): CIDR", a -> range(a.get(0))),
-                    ParsingFunctions.testing("isCIDR(string): bool", a -> range(a.get(0))),
-                    new CelOverload("string(CIDR): string", a -> a.get(0).toString()),
-                    ParsingFunctions.parsing(
-                            "CIDR.containsIP(IP): bool",
-                            a -> range(a.get(0)).contains(address(a.get(1)))),
-                    ParsingFunctions.parsing(
-                            "CIDR.containsIP(string): bool",
-                            a -> range(a.get(0)).contains(address(a.get(1)))),
-                    ParsingFunctions.parsing(
-                            "CIDR.containsCIDR(CIDR): bool",
-                            a -> range(a.get(0)).contains(range(a.get(1)))),
-                    ParsingFunctions.parsing(
-                            "CIDR.containsCIDR(string): bool",
-                            a -> range(a.get(0)).contains(range(a.get(1)))),
-                    new CelOverload("CIDR.ip(): IP", a -> range(a.get(0)).address()),
-                    new CelOverload("CIDR.masked(): CIDR", a -> range(a.get(0)).masked()),
-                    new CelOverload(
-                            "CIDR.prefixLength(): int",
-                            a -> (long) range(a.get(0)).prefixLength()));
-
     private record Range(IpAddress address, int prefixLength) implements OpaqueValue {
         Range masked() {
             int hostBits = address.bits() - prefixLength;
@@ -105,12 +60,44 @@ final class NetworkFunctions {
 
     private NetworkFunctions() {}
 
-    private static CelOverload within(String function, String ipv4, String ipv6) {
-        return ParsingFunctions.parsing(
-                "IP." + function + "(): bool",
-                a ->
-                        range(ipv4).contains(address(a.get(0)))
-                                || range(ipv6).contains(address(a.get(0))));
+    static void addTo(CelLibrary library) {
+        library.addParser("ip(string): IP", a -> address(a.get(0)));
+        library.addSyntaxTest("isIP(string): bool", a -> address(a.get(0)));
+        library.addParser(
+                "ip::isCanonical(string): bool",
+                a -> address(a.get(0)).toString().equals(a.text(0)));
+        library.add("string(IP): string", a -> a.get(0).toString());
+        library.add(
+                "IP.family(): int", a -> address(a.get(0)).bits() == IpAddress.IPV4_BITS ? 4L : 6L);
+        library.addParser("IP.isUnspecified(): bool", within("0.0.0.0/32", "::/128"));
+        library.addParser("IP.isLoopback(): bool", within("127.0.0.0/8", "::1/128"));
+        library.addParser("IP.isLinkLocalUnicast(): bool", within("169.254.0.0/16", "fe80::/10"));
+        library.addParser(
+                "IP.isLinkLocalMulticast(): bool", a -> isIn(LINK_LOCAL_MULTICAST, a.get(0)));
+        library.addParser("IP.isGlobalUnicast(): bool", a -> !isIn(NOT_GLOBAL_UNICAST, a.get(0)));
+        library.addParser("cidr(string): CIDR", a -> range(a.get(0)));
+        library.addSyntaxTest("isCIDR(string): bool", a -> range(a.get(0)));
+        library.add("string(CIDR): string", a -> a.get(0).toString());
+        library.addParser(
+                "CIDR.containsIP(IP): bool", a -> range(a.get(0)).contains(address(a.get(1))));
+        library.addParser(
+                "CIDR.containsIP(string): bool", a -> range(a.get(0)).contains(address(a.get(1))));
+        library.addParser(
+                "CIDR.containsCIDR(CIDR): bool", a -> range(a.get(0)).contains(range(a.get(1))));
+        library.addParser(
+                "CIDR.containsCIDR(string): bool", a -> range(a.get(0)).contains(range(a.get(1))));
+        library.add("CIDR.ip(): IP", a -> range(a.get(0)).address());
+        library.add("CIDR.masked(): CIDR", a -> range(a.get(0)).masked());
+        library.add("CIDR.prefixLength(): int", a -> (long) range(a.get(0)).prefixLength());
+    }
+
+    private static CelOverload.Body within(String ipv4, String ipv6) {
+        List<Range> ranges = List.of(range(ipv4), range(ipv6));
+        return a -> isIn(ranges, a.get(0));
+    }
+
+    private static boolean isIn(List<Range> ranges, Object ip) {
+        return ranges.stream().anyMatch(range -> range.contains(address(ip)));
     }
 
     private static IpAddress address(Object value) {

@@ -5,8 +5,6 @@ import dev.portolan.model.quantity.Quantity;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Comparator;
-import java.util.List;
-import java.util.stream.Stream;
 
 /** Kubernetes' quantity library. */
 final class QuantityFunctions {
@@ -14,50 +12,6 @@ final class QuantityFunctions {
 
     /** Keeps the arithmetic on a quantity as cheap as one operation. */
     private static final int MAX_EXPONENT = 100;
-
-    static final List<CelOverload> OVERLOADS =
-            Stream.concat(
-                            ParsingFunctions.comparing(
-                                    "Quantity", Amount.class, Comparator.comparing(Amount::value)),
-                            Stream.of(
-                                    ParsingFunctions.parsing(
-                                            "quantity(string): Quantity", a -> parse(a.text(0))),
-                                    ParsingFunctions.testing(
-                                            "isQuantity(string): bool", a -> parse(a.text(0))),
-                                    new CelOverload(
-                                            "sign(Quantity): int",
-                                            a -> (long) value(a, 0).signum()),
-                                    new CelOverload(
-                                            "Quantity.sign(): int",
-                                            a -> (long) value(a, 0).signum()),
-                                    new CelOverload(
-                                            "Quantity.isInteger(): bool",
-                                            a -> isInteger(value(a, 0))),
-                                    new CelOverload(
-                                            "Quantity.asInteger(): int",
-                                            a -> {
-                                                if (!isInteger(value(a, 0))) {
-                                                    throw new CelException(
-                                                            "cannot convert value to integer");
-                                                }
-                                                return value(a, 0).longValue();
-                                            }),
-                                    new CelOverload(
-                                            "Quantity.asApproximateFloat(): double",
-                                            a -> value(a, 0).doubleValue()),
-                                    new CelOverload(
-                                            "Quantity.add(Quantity): Quantity",
-                                            a -> new Amount(value(a, 0).add(value(a, 1)))),
-                                    new CelOverload(
-                                            "Quantity.add(int): Quantity",
-                                            a -> new Amount(value(a, 0).add(value(a, 1)))),
-                                    new CelOverload(
-                                            "Quantity.sub(Quantity): Quantity",
-                                            a -> new Amount(value(a, 0).subtract(value(a, 1)))),
-                                    new CelOverload(
-                                            "Quantity.sub(int): Quantity",
-                                            a -> new Amount(value(a, 0).subtract(value(a, 1))))))
-                    .toList();
 
     /** A quantity, rounded up to billionths as in Kubernetes. */
     record Amount(BigDecimal value) implements OpaqueValue {
@@ -72,6 +26,25 @@ final class QuantityFunctions {
     }
 
     private QuantityFunctions() {}
+
+    static void addTo(CelLibrary library) {
+        library.addComparisons("Quantity", Amount.class, Comparator.comparing(Amount::value));
+        library.addParser("quantity(string): Quantity", a -> parse(a.text(0)));
+        library.addSyntaxTest("isQuantity(string): bool", a -> parse(a.text(0)));
+        library.add("sign(Quantity): int", a -> (long) value(a, 0).signum());
+        library.add("Quantity.sign(): int", a -> (long) value(a, 0).signum());
+        library.add("Quantity.isInteger(): bool", a -> isInteger(value(a, 0)));
+        library.add("Quantity.asInteger(): int", a -> asInteger(value(a, 0)));
+        library.add("Quantity.asApproximateFloat(): double", a -> value(a, 0).doubleValue());
+        library.add(
+                "Quantity.add(Quantity): Quantity", a -> new Amount(value(a, 0).add(value(a, 1))));
+        library.add("Quantity.add(int): Quantity", a -> new Amount(value(a, 0).add(value(a, 1))));
+        library.add(
+                "Quantity.sub(Quantity): Quantity",
+                a -> new Amount(value(a, 0).subtract(value(a, 1))));
+        library.add(
+                "Quantity.sub(int): Quantity", a -> new Amount(value(a, 0).subtract(value(a, 1))));
+    }
 
     private static Amount parse(String text) {
         BigDecimal value;
@@ -90,6 +63,13 @@ final class QuantityFunctions {
         return a.get(index) instanceof Amount amount
                 ? amount.value()
                 : BigDecimal.valueOf(a.integer(index));
+    }
+
+    private static long asInteger(BigDecimal value) {
+        if (!isInteger(value)) {
+            throw new CelException("cannot convert value to integer");
+        }
+        return value.longValue();
     }
 
     private static boolean isInteger(BigDecimal value) {

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Kubernetes' library for semantic versions.
@@ -20,42 +19,10 @@ final class SemverFunctions {
     private static final String IDENTIFIER = "(?!0\\d+(?:[.+]|$))[0-9A-Za-z-]++";
     private static final Pattern SYNTAX =
             Pattern.compile(
-                    NUMBER
-                            + "\\."
-                            + NUMBER
-                            + "\\."
-                            + NUMBER
-                            + "(?:-("
-                            + IDENTIFIER
-                            + "(?:\\."
-                            + IDENTIFIER
-                            + ")*+))?(?:\\+[0-9A-Za-z-]++(?:\\.[0-9A-Za-z-]++)*+)?");
+                    "%1$s\\.%1$s\\.%1$s(?:-(%2$s(?:\\.%2$s)*+))?".formatted(NUMBER, IDENTIFIER)
+                            + "(?:\\+[0-9A-Za-z-]++(?:\\.[0-9A-Za-z-]++)*+)?");
     private static final Pattern LOOSE =
             Pattern.compile("v?0*(\\d+)(?:\\.0*(\\d+)(?:\\.0*(\\d+)(.*))?)?");
-
-    static final List<CelOverload> OVERLOADS =
-            Stream.concat(
-                            ParsingFunctions.comparing(
-                                    "Semver", Version.class, SemverFunctions::compare),
-                            Stream.of(
-                                    ParsingFunctions.parsing(
-                                            "semver(string): Semver", SemverFunctions::parse),
-                                    ParsingFunctions.parsing(
-                                            "semver(string, bool): Semver", SemverFunctions::parse),
-                                    ParsingFunctions.testing(
-                                            "isSemver(string): bool", SemverFunctions::parse),
-                                    ParsingFunctions.testing(
-                                            "isSemver(string, bool): bool", SemverFunctions::parse),
-                                    new CelOverload(
-                                            "Semver.major(): int",
-                                            a -> a.get(0, Version.class).major()),
-                                    new CelOverload(
-                                            "Semver.minor(): int",
-                                            a -> a.get(0, Version.class).minor()),
-                                    new CelOverload(
-                                            "Semver.patch(): int",
-                                            a -> a.get(0, Version.class).patch())))
-                    .toList();
 
     private record Version(long major, long minor, long patch, List<String> preRelease)
             implements OpaqueValue {
@@ -66,6 +33,17 @@ final class SemverFunctions {
     }
 
     private SemverFunctions() {}
+
+    static void addTo(CelLibrary library) {
+        library.addComparisons("Semver", Version.class, SemverFunctions::compare);
+        library.addParser("semver(string): Semver", SemverFunctions::parse);
+        library.addParser("semver(string, bool): Semver", SemverFunctions::parse);
+        library.addSyntaxTest("isSemver(string): bool", SemverFunctions::parse);
+        library.addSyntaxTest("isSemver(string, bool): bool", SemverFunctions::parse);
+        library.add("Semver.major(): int", a -> a.get(0, Version.class).major());
+        library.add("Semver.minor(): int", a -> a.get(0, Version.class).minor());
+        library.add("Semver.patch(): int", a -> a.get(0, Version.class).patch());
+    }
 
     private static Version parse(CelOverload.Arguments a) {
         if (a.text(0).length() > MAX_CHARACTERS) {

@@ -75,12 +75,7 @@ final class StringFormat {
                     String.format(Locale.US, "%." + precision + "e", real);
             case "x" -> hex(value);
             case "X" -> Ascii.toUpperCase(hex(value));
-            default ->
-                    throw new CelException(
-                            "error during formatting: %"
-                                    + verb
-                                    + " cannot format "
-                                    + CelValues.typeName(value));
+            default -> throw cannotFormat(verb, value);
         };
     }
 
@@ -89,11 +84,16 @@ final class StringFormat {
             case Long _, UnsignedLong _ -> new BigInteger(value.toString()).toString(16);
             case String text -> HexFormat.of().formatHex(text.getBytes(UTF_8));
             case CelByteString bytes -> HexFormat.of().formatHex(bytes.toByteArray());
-            default ->
-                    throw new CelException(
-                            "error during formatting: %x cannot format "
-                                    + CelValues.typeName(value));
+            default -> throw cannotFormat("x", value);
         };
+    }
+
+    private static CelException cannotFormat(String verb, Object value) {
+        return new CelException(
+                "error during formatting: %"
+                        + verb
+                        + " cannot format "
+                        + CelValues.typeName(value));
     }
 
     private String plain(Object value) {

@@ -1,6 +1,7 @@
 package dev.portolan.model.cel;
 
 import com.google.common.base.Ascii;
+import com.google.common.base.CharMatcher;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -9,74 +10,50 @@ import java.util.List;
  * CEL's string extension in version 2, and Kubernetes' regex library. Indexes count code points.
  */
 final class StringFunctions {
-    static final List<CelOverload> OVERLOADS =
-            List.of(
-                    new CelOverload(
-                            "string.charAt(int): string",
-                            a -> {
-                                int at = offset(a.text(0), a.integer(1));
-                                return at == a.text(0).length()
-                                        ? ""
-                                        : Character.toString(a.text(0).codePointAt(at));
-                            }),
-                    new CelOverload("string.indexOf(string): int", a -> indexOf(a, 0)),
-                    new CelOverload(
-                            "string.indexOf(string, int): int",
-                            a -> indexOf(a, offset(a.text(0), a.integer(2)))),
-                    new CelOverload(
-                            "string.lastIndexOf(string): int",
-                            a -> lastIndexOf(a, a.text(0).length())),
-                    new CelOverload(
-                            "string.lastIndexOf(string, int): int",
-                            a -> lastIndexOf(a, offset(a.text(0), a.integer(2)))),
-                    copying("string.lowerAscii(): string", a -> Ascii.toLowerCase(a.text(0))),
-                    copying("string.upperAscii(): string", a -> Ascii.toUpperCase(a.text(0))),
-                    copying(
-                            "string.trim(): string",
-                            a ->
-                                    com.google.common.base.CharMatcher.whitespace()
-                                            .trimFrom(a.text(0))),
-                    copying(
-                            "string.substring(int): string",
-                            a -> a.text(0).substring(offset(a.text(0), a.integer(1)))),
-                    copying("string.substring(int, int): string", StringFunctions::substring),
-                    copying("strings::quote(string): string", a -> StringFormat.quote(a.text(0))),
-                    new CelOverload("string.replace(string, string): string", a -> replace(a, -1)),
-                    new CelOverload(
-                            "string.replace(string, string, int): string",
-                            a -> replace(a, a.integer(3))),
-                    new CelOverload(
-                            "string.split(string): list<string>",
-                            a -> split(a.text(0), a.text(1), -1, a.budget())),
-                    new CelOverload(
-                            "string.split(string, int): list<string>",
-                            a -> split(a.text(0), a.text(1), a.integer(2), a.budget())),
-                    new CelOverload(
-                            "list<string>.join(): string", a -> join(a.list(0), "", a.budget())),
-                    new CelOverload(
-                            "list<string>.join(string): string",
-                            a -> join(a.list(0), a.text(1), a.budget())),
-                    new CelOverload(
-                            "string.format(list<dyn>): string",
-                            a -> new StringFormat(a.budget()).format(a.text(0), a.list(1))),
-                    new CelOverload(
-                            "string.find(string): string",
-                            a -> findAll(a, 1).stream().findFirst().orElse("")),
-                    new CelOverload("string.findAll(string): list<string>", a -> findAll(a, -1)),
-                    new CelOverload(
-                            "string.findAll(string, int): list<string>",
-                            a -> findAll(a, a.integer(2))));
-
     private StringFunctions() {}
 
-    /** Returns an overload whose result is about as long as its first argument. */
-    private static CelOverload copying(String signature, CelOverload.Body body) {
-        return new CelOverload(
-                signature,
-                a -> {
-                    a.budget().allocateText(a.text(0).length());
-                    return body.apply(a);
-                });
+    static void addTo(CelLibrary library) {
+        library.add("string.charAt(int): string", a -> charAt(a.text(0), a.integer(1)));
+        library.add("string.indexOf(string): int", a -> indexOf(a, 0));
+        library.add(
+                "string.indexOf(string, int): int",
+                a -> indexOf(a, offset(a.text(0), a.integer(2))));
+        library.add("string.lastIndexOf(string): int", a -> lastIndexOf(a, a.text(0).length()));
+        library.add(
+                "string.lastIndexOf(string, int): int",
+                a -> lastIndexOf(a, offset(a.text(0), a.integer(2))));
+        library.addCopying("string.lowerAscii(): string", a -> Ascii.toLowerCase(a.text(0)));
+        library.addCopying("string.upperAscii(): string", a -> Ascii.toUpperCase(a.text(0)));
+        library.addCopying(
+                "string.trim(): string", a -> CharMatcher.whitespace().trimFrom(a.text(0)));
+        library.addCopying(
+                "string.substring(int): string",
+                a -> a.text(0).substring(offset(a.text(0), a.integer(1))));
+        library.addCopying("string.substring(int, int): string", StringFunctions::substring);
+        library.addCopying("strings::quote(string): string", a -> StringFormat.quote(a.text(0)));
+        library.add("string.replace(string, string): string", a -> replace(a, -1));
+        library.add("string.replace(string, string, int): string", a -> replace(a, a.integer(3)));
+        library.add(
+                "string.split(string): list<string>",
+                a -> split(a.text(0), a.text(1), -1, a.budget()));
+        library.add(
+                "string.split(string, int): list<string>",
+                a -> split(a.text(0), a.text(1), a.integer(2), a.budget()));
+        library.add("list<string>.join(): string", a -> join(a.list(0), "", a.budget()));
+        library.add(
+                "list<string>.join(string): string", a -> join(a.list(0), a.text(1), a.budget()));
+        library.add(
+                "string.format(list<dyn>): string",
+                a -> new StringFormat(a.budget()).format(a.text(0), a.list(1)));
+        library.add(
+                "string.find(string): string", a -> findAll(a, 1).stream().findFirst().orElse(""));
+        library.add("string.findAll(string): list<string>", a -> findAll(a, -1));
+        library.add("string.findAll(string, int): list<string>", a -> findAll(a, a.integer(2)));
+    }
+
+    private static String charAt(String text, long index) {
+        int at = offset(text, index);
+        return at == text.length() ? "" : Character.toString(text.codePointAt(at));
     }
 
     private static int offset(String text, long index) {

@@ -24,29 +24,6 @@ final class UrlFunctions {
     private static final com.google.common.escape.Escaper PATH =
             new com.google.common.net.PercentEscaper("-._~!$&'()*+,;=:@/[]%", false);
 
-    static final List<CelOverload> OVERLOADS =
-            List.of(
-                    ParsingFunctions.parsing("url(string): URL", a -> parse(a.text(0))),
-                    ParsingFunctions.testing("isURL(string): bool", a -> parse(a.text(0))),
-                    part("getScheme(): string", 1, Ascii::toLowerCase),
-                    part("getHost(): string", 2, host -> host),
-                    part(
-                            "getHostname(): string",
-                            3,
-                            name ->
-                                    name.startsWith("[")
-                                            ? name.substring(1, name.length() - 1)
-                                            : name),
-                    part("getPort(): string", 4, port -> port),
-                    part(
-                            "getEscapedPath(): string",
-                            5,
-                            path ->
-                                    path.startsWith("/")
-                                            ? PATH.escape(new String(path.getBytes(UTF_8), UTF_8))
-                                            : ""),
-                    part("getQuery(): map<list<string>>", 6, UrlFunctions::query));
-
     /** A well-formed URL. */
     record Url(String text) implements OpaqueValue {
         @Override
@@ -56,6 +33,17 @@ final class UrlFunctions {
     }
 
     private UrlFunctions() {}
+
+    static void addTo(CelLibrary library) {
+        library.addParser("url(string): URL", a -> parse(a.text(0)));
+        library.addSyntaxTest("isURL(string): bool", a -> parse(a.text(0)));
+        library.addParser("URL.getScheme(): string", part(1, Ascii::toLowerCase));
+        library.addParser("URL.getHost(): string", part(2, host -> host));
+        library.addParser("URL.getHostname(): string", part(3, UrlFunctions::withoutBrackets));
+        library.addParser("URL.getPort(): string", part(4, port -> port));
+        library.addParser("URL.getEscapedPath(): string", part(5, UrlFunctions::escape));
+        library.addParser("URL.getQuery(): map<list<string>>", part(6, UrlFunctions::query));
+    }
 
     static Url parse(String text) {
         Matcher parts = SYNTAX.matcher(text);
@@ -70,19 +58,25 @@ final class UrlFunctions {
         return new Url(text);
     }
 
-    private static CelOverload part(String signature, int group, Function<String, Object> convert) {
-        return ParsingFunctions.parsing(
-                "URL." + signature,
-                a -> {
-                    String part =
-                            SYNTAX.matcher(a.get(0, Url.class).text())
-                                    .results()
-                                    .findFirst()
-                                    .orElseThrow()
-                                    .group(group);
-                    a.budget().allocateElements(part == null ? 0 : part.length());
-                    return convert.apply(part == null ? "" : part);
-                });
+    private static CelOverload.Body part(int group, Function<String, Object> convert) {
+        return a -> {
+            String part =
+                    SYNTAX.matcher(a.get(0, Url.class).text())
+                            .results()
+                            .findFirst()
+                            .orElseThrow()
+                            .group(group);
+            a.budget().allocateElements(part == null ? 0 : part.length());
+            return convert.apply(part == null ? "" : part);
+        };
+    }
+
+    private static String withoutBrackets(String host) {
+        return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
+    }
+
+    private static String escape(String path) {
+        return path.startsWith("/") ? PATH.escape(new String(path.getBytes(UTF_8), UTF_8)) : "";
     }
 
     private static Map<String, List<String>> query(String query) {
@@ -104,10 +98,7 @@ final class UrlFunctions {
         while (next < bytes.length) {
             byte value = bytes[next++];
             if (value == '%') {
-                value =
-                        (byte)
-                                (Character.digit(bytes[next], 16) * 16
-                                        + Character.digit(bytes[next + 1], 16));
+                value = (byte) Integer.parseInt(new String(bytes, next, 2, UTF_8), 16);
                 next += 2;
             }
             bytes[length++] = value;

@@ -89,7 +89,7 @@ public final class AdmissionExpression {
     /** Adds the variable {@code authorizer} and its functions. */
     public static CelEnvironment withAuthorizer(CelEnvironment environment) {
         return environment
-                .withFunctions(AuthorizerFunctions.OVERLOADS)
+                .withFunctions(AuthorizerFunctions::addTo)
                 .withVariable("authorizer", new ValueType.Opaque(AuthorizerFunctions.AUTHORIZER))
                 .withVariable(
                         "authorizer.requestResource",

@@ -4,6 +4,7 @@ import dev.portolan.api.access.RbacAuthorizer;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.cel.CelException;
+import dev.portolan.model.cel.CelLibrary;
 import dev.portolan.model.cel.CelOverload;
 import dev.portolan.model.cel.OpaqueValue;
 import dev.portolan.model.resource.Namespace;
@@ -22,32 +23,6 @@ final class AuthorizerFunctions {
     static final String AUTHORIZER = "Authorizer";
     static final String RESOURCE_CHECK = "ResourceCheck";
 
-    static final List<CelOverload> OVERLOADS =
-            List.of(
-                    setter("Authorizer.path(string)", "PathCheck", "path"),
-                    setter("Authorizer.group(string)", "GroupCheck", "group"),
-                    setter("GroupCheck.resource(string)", RESOURCE_CHECK, "resource"),
-                    setter("ResourceCheck.subresource(string)", RESOURCE_CHECK, "subresource"),
-                    setter("ResourceCheck.namespace(string)", RESOURCE_CHECK, "namespace"),
-                    setter("ResourceCheck.name(string)", RESOURCE_CHECK, "name"),
-                    // RBAC has no rules on selectors, so these two never change a decision.
-                    setter("ResourceCheck.fieldSelector(string)", RESOURCE_CHECK, "fieldSelector"),
-                    setter("ResourceCheck.labelSelector(string)", RESOURCE_CHECK, "labelSelector"),
-                    new CelOverload(
-                            "Authorizer.serviceAccount(string, string): Authorizer",
-                            AuthorizerFunctions::serviceAccount),
-                    new CelOverload(
-                            "PathCheck.check(string): Decision", AuthorizerFunctions::check),
-                    new CelOverload(
-                            "ResourceCheck.check(string): Decision", AuthorizerFunctions::check),
-                    new CelOverload(
-                            "Decision.allowed(): bool", a -> a.get(0, Decision.class).allowed()),
-                    new CelOverload(
-                            "Decision.reason(): string", a -> a.get(0, Decision.class).reason()),
-                    // A failure of the store ends the request, so no decision carries an error.
-                    new CelOverload("Decision.errored(): bool", _ -> false),
-                    new CelOverload("Decision.error(): string", _ -> ""));
-
     /** An access review that an expression builds step by step. */
     private record Check(
             String typeName, RbacAuthorizer rbac, UserIdentity user, Map<String, String> attributes)
@@ -65,6 +40,28 @@ final class AuthorizerFunctions {
     }
 
     private AuthorizerFunctions() {}
+
+    static void addTo(CelLibrary library) {
+        addSetter(library, "Authorizer.path(string)", "PathCheck", "path");
+        addSetter(library, "Authorizer.group(string)", "GroupCheck", "group");
+        addSetter(library, "GroupCheck.resource(string)", RESOURCE_CHECK, "resource");
+        addSetter(library, "ResourceCheck.subresource(string)", RESOURCE_CHECK, "subresource");
+        addSetter(library, "ResourceCheck.namespace(string)", RESOURCE_CHECK, "namespace");
+        addSetter(library, "ResourceCheck.name(string)", RESOURCE_CHECK, "name");
+        // RBAC has no rules on selectors, so these two never change a decision.
+        addSetter(library, "ResourceCheck.fieldSelector(string)", RESOURCE_CHECK, "fieldSelector");
+        addSetter(library, "ResourceCheck.labelSelector(string)", RESOURCE_CHECK, "labelSelector");
+        library.add(
+                "Authorizer.serviceAccount(string, string): Authorizer",
+                AuthorizerFunctions::serviceAccount);
+        library.add("PathCheck.check(string): Decision", AuthorizerFunctions::check);
+        library.add("ResourceCheck.check(string): Decision", AuthorizerFunctions::check);
+        library.add("Decision.allowed(): bool", a -> a.get(0, Decision.class).allowed());
+        library.add("Decision.reason(): string", a -> a.get(0, Decision.class).reason());
+        // A failure of the store ends the request, so no decision carries an error.
+        library.add("Decision.errored(): bool", _ -> false);
+        library.add("Decision.error(): string", _ -> "");
+    }
 
     static Map<String, Object> variables(AdmissionRequest request, RbacAuthorizer rbac) {
         return Map.of(
@@ -88,8 +85,9 @@ final class AuthorizerFunctions {
                                 request.key().name())));
     }
 
-    private static CelOverload setter(String method, String resultType, String attribute) {
-        return new CelOverload(
+    private static void addSetter(
+            CelLibrary library, String method, String resultType, String attribute) {
+        library.add(
                 method + ": " + resultType,
                 a -> {
                     Check check = a.get(0, Check.class);
