@@ -1,12 +1,21 @@
 package dev.portolan.dns.expression;
 
+import static dev.portolan.dns.expression.ValueKind.ANY;
+import static dev.portolan.dns.expression.ValueKind.BOOL;
+import static dev.portolan.dns.expression.ValueKind.FLOAT;
+import static dev.portolan.dns.expression.ValueKind.INT;
+import static dev.portolan.dns.expression.ValueKind.LIST;
+import static dev.portolan.dns.expression.ValueKind.STRING;
+
 import static java.util.Map.entry;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.BinaryOperator;
+import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
+import java.util.function.DoubleUnaryOperator;
 import java.util.function.Function;
 
 /**
@@ -24,192 +33,74 @@ record BuiltinFunction(
 
     static final Map<String, BuiltinFunction> BY_NAME =
             Map.ofEntries(
-                    entry("len", of(ValueKind.INT, BuiltinFunction::length, ValueKind.ANY)),
-                    entry("int", of(ValueKind.INT, BuiltinFunction::toInt, ValueKind.ANY)),
-                    entry("float", of(ValueKind.FLOAT, BuiltinFunction::toFloat, ValueKind.ANY)),
-                    entry(
-                            "string",
-                            of(
-                                    ValueKind.STRING,
-                                    args -> GoValueFormat.format(args.getFirst()),
-                                    ValueKind.ANY)),
+                    entry("len", of(INT, BuiltinFunction::length, ANY)),
+                    entry("int", of(INT, BuiltinFunction::toInt, ANY)),
+                    entry("float", of(FLOAT, BuiltinFunction::toFloat, ANY)),
+                    entry("string", of(STRING, args -> GoValueFormat.format(args.getFirst()), ANY)),
                     entry("lower", unaryString(text -> text.toLowerCase(Locale.ROOT))),
                     entry("upper", unaryString(text -> text.toUpperCase(Locale.ROOT))),
-                    entry(
-                            "trim",
-                            withOptionalArguments(
-                                    ValueKind.STRING,
-                                    1,
-                                    BuiltinFunction::trim,
-                                    ValueKind.STRING,
-                                    ValueKind.STRING)),
-                    entry(
-                            "trimPrefix",
-                            binaryString((text, affix) ->
-                                    text.startsWith(affix)
-                                            ? text.substring(affix.length())
-                                            : text)),
-                    entry(
-                            "trimSuffix",
-                            binaryString((text, affix) ->
-                                    text.endsWith(affix)
-                                            ? text.substring(0, text.length() - affix.length())
-                                            : text)),
-                    entry(
-                            "hasPrefix",
-                            of(
-                                    ValueKind.BOOL,
-                                    args ->
-                                            stringArgument(args, 0)
-                                                    .startsWith(stringArgument(args, 1)),
-                                    ValueKind.STRING,
-                                    ValueKind.STRING)),
-                    entry(
-                            "hasSuffix",
-                            of(
-                                    ValueKind.BOOL,
-                                    args ->
-                                            stringArgument(args, 0)
-                                                    .endsWith(stringArgument(args, 1)),
-                                    ValueKind.STRING,
-                                    ValueKind.STRING)),
-                    entry(
-                            "indexOf",
-                            of(
-                                    ValueKind.INT,
-                                    args ->
-                                            (long)
-                                                    stringArgument(args, 0)
-                                                            .indexOf(stringArgument(args, 1)),
-                                    ValueKind.STRING,
-                                    ValueKind.STRING)),
+                    entry("trim", of(STRING, BuiltinFunction::trim, STRING, STRING).lastOptional()),
+                    entry("trimPrefix", binaryString(STRING, BuiltinFunction::trimPrefix)),
+                    entry("trimSuffix", binaryString(STRING, BuiltinFunction::trimSuffix)),
+                    entry("hasPrefix", binaryString(BOOL, String::startsWith)),
+                    entry("hasSuffix", binaryString(BOOL, String::endsWith)),
+                    entry("indexOf", binaryString(INT, (text, part) -> (long) text.indexOf(part))),
                     entry(
                             "lastIndexOf",
-                            of(
-                                    ValueKind.INT,
-                                    args ->
-                                            (long)
-                                                    stringArgument(args, 0)
-                                                            .lastIndexOf(stringArgument(args, 1)),
-                                    ValueKind.STRING,
-                                    ValueKind.STRING)),
-                    entry(
-                            "repeat",
-                            of(
-                                    ValueKind.STRING,
-                                    BuiltinFunction::repeat,
-                                    ValueKind.STRING,
-                                    ValueKind.INT)),
-                    entry(
-                            "replace",
-                            of(
-                                    ValueKind.STRING,
-                                    args ->
-                                            stringArgument(args, 0)
-                                                    .replace(
-                                                            stringArgument(args, 1),
-                                                            stringArgument(args, 2)),
-                                    ValueKind.STRING,
-                                    ValueKind.STRING,
-                                    ValueKind.STRING)),
-                    entry(
-                            "split",
-                            of(
-                                    ValueKind.LIST,
-                                    BuiltinFunction::split,
-                                    ValueKind.STRING,
-                                    ValueKind.STRING)),
-                    entry(
-                            "join",
-                            withOptionalArguments(
-                                    ValueKind.STRING,
-                                    1,
-                                    BuiltinFunction::join,
-                                    ValueKind.LIST,
-                                    ValueKind.STRING)),
-                    entry(
-                            "first",
-                            of(
-                                    ValueKind.ANY,
-                                    args -> elementOrNil(listArgument(args), 0),
-                                    ValueKind.LIST)),
-                    entry(
-                            "last",
-                            of(
-                                    ValueKind.ANY,
-                                    args -> elementOrNil(listArgument(args), -1),
-                                    ValueKind.LIST)),
-                    entry(
-                            "abs",
-                            of(
-                                    ValueKind.ANY,
-                                    args ->
-                                            numberArgument(args, 0) < 0
-                                                    ? InfixOperator.MINUS.apply(0L, args.getFirst())
-                                                    : args.getFirst(),
-                                    ValueKind.FLOAT)),
-                    entry(
-                            "floor",
-                            of(
-                                    ValueKind.FLOAT,
-                                    args -> Math.floor(numberArgument(args, 0)),
-                                    ValueKind.FLOAT)),
-                    entry(
-                            "ceil",
-                            of(
-                                    ValueKind.FLOAT,
-                                    args -> Math.ceil(numberArgument(args, 0)),
-                                    ValueKind.FLOAT)),
-                    entry(
-                            "round",
-                            of(
-                                    ValueKind.FLOAT,
-                                    args -> (double) Math.round(numberArgument(args, 0)),
-                                    ValueKind.FLOAT)),
-                    entry(
-                            "min",
-                            of(
-                                    ValueKind.ANY,
-                                    args ->
-                                            numberArgument(args, 0) <= numberArgument(args, 1)
-                                                    ? args.get(0)
-                                                    : args.get(1),
-                                    ValueKind.FLOAT,
-                                    ValueKind.FLOAT)),
-                    entry(
-                            "max",
-                            of(
-                                    ValueKind.ANY,
-                                    args ->
-                                            numberArgument(args, 0) >= numberArgument(args, 1)
-                                                    ? args.get(0)
-                                                    : args.get(1),
-                                    ValueKind.FLOAT,
-                                    ValueKind.FLOAT)));
+                            binaryString(INT, (text, part) -> (long) text.lastIndexOf(part))),
+                    entry("repeat", of(STRING, BuiltinFunction::repeat, STRING, INT)),
+                    entry("replace", of(STRING, BuiltinFunction::replace, STRING, STRING, STRING)),
+                    entry("split", of(LIST, BuiltinFunction::split, STRING, STRING)),
+                    entry("join", of(STRING, BuiltinFunction::join, LIST, STRING).lastOptional()),
+                    entry("first", of(ANY, args -> elementOrNil(listArgument(args), 0), LIST)),
+                    entry("last", of(ANY, args -> elementOrNil(listArgument(args), -1), LIST)),
+                    entry("abs", of(ANY, BuiltinFunction::abs, FLOAT)),
+                    entry("floor", rounding(Math::floor)),
+                    entry("ceil", rounding(Math::ceil)),
+                    entry("round", rounding(number -> (double) Math.round(number))),
+                    entry("min", firstIf((first, second) -> first <= second)),
+                    entry("max", firstIf((first, second) -> first >= second)));
 
     private static BuiltinFunction of(
             ValueKind result, Function<List<Object>, Object> body, ValueKind... parameters) {
         return new BuiltinFunction(List.of(parameters), parameters.length, result, body);
     }
 
-    private static BuiltinFunction withOptionalArguments(
-            ValueKind result,
-            int minArguments,
-            Function<List<Object>, Object> body,
-            ValueKind... parameters) {
-        return new BuiltinFunction(List.of(parameters), minArguments, result, body);
+    private BuiltinFunction lastOptional() {
+        return new BuiltinFunction(parameters, parameters.size() - 1, result, body);
     }
 
     private static BuiltinFunction unaryString(Function<String, String> body) {
-        return of(ValueKind.STRING, args -> body.apply(stringArgument(args, 0)), ValueKind.STRING);
+        return of(STRING, args -> body.apply(stringArgument(args, 0)), STRING);
     }
 
-    private static BuiltinFunction binaryString(BinaryOperator<String> body) {
+    private static BuiltinFunction binaryString(
+            ValueKind result, BiFunction<String, String, Object> body) {
         return of(
-                ValueKind.STRING,
+                result,
                 args -> body.apply(stringArgument(args, 0), stringArgument(args, 1)),
-                ValueKind.STRING,
-                ValueKind.STRING);
+                STRING,
+                STRING);
+    }
+
+    private static BuiltinFunction rounding(DoubleUnaryOperator body) {
+        return of(FLOAT, args -> body.applyAsDouble(numberArgument(args, 0)), FLOAT);
+    }
+
+    /** Returns a function that chooses one of two numbers, and keeps its type. */
+    private static BuiltinFunction firstIf(BiPredicate<Double, Double> test) {
+        Function<List<Object>, Object> choose =
+                args ->
+                        args.get(
+                                test.test(numberArgument(args, 0), numberArgument(args, 1))
+                                        ? 0
+                                        : 1);
+        return of(ANY, choose, FLOAT, FLOAT);
+    }
+
+    private static Object abs(List<Object> args) {
+        Object number = args.getFirst();
+        return numberArgument(args, 0) < 0 ? InfixOperator.MINUS.apply(0L, number) : number;
     }
 
     private static Object length(List<Object> args) {
@@ -257,6 +148,18 @@ record BuiltinFunction(
             end--;
         }
         return text.substring(start, end);
+    }
+
+    private static String trimPrefix(String text, String prefix) {
+        return text.startsWith(prefix) ? text.substring(prefix.length()) : text;
+    }
+
+    private static String trimSuffix(String text, String suffix) {
+        return text.endsWith(suffix) ? text.substring(0, text.length() - suffix.length()) : text;
+    }
+
+    private static Object replace(List<Object> args) {
+        return stringArgument(args, 0).replace(stringArgument(args, 1), stringArgument(args, 2));
     }
 
     private static Object repeat(List<Object> args) {

@@ -94,15 +94,10 @@ enum InfixOperator {
      */
     Optional<ValueKind> resultKind(ValueKind left, ValueKind right) {
         boolean bothNumbers = left.mayBeNumber() && right.mayBeNumber();
-        boolean bothStrings =
-                left.isAssignableTo(ValueKind.STRING) && right.isAssignableTo(ValueKind.STRING);
+        boolean bothStrings = areBoth(ValueKind.STRING, left, right);
         return switch (this) {
             case PIPE, NIL_COALESCE -> Optional.of(left == right ? left : ValueKind.ANY);
-            case OR, AND ->
-                    kindIf(
-                            left.isAssignableTo(ValueKind.BOOL)
-                                    && right.isAssignableTo(ValueKind.BOOL),
-                            ValueKind.BOOL);
+            case OR, AND -> kindIf(areBoth(ValueKind.BOOL, left, right), ValueKind.BOOL);
             case EQUAL, NOT_EQUAL ->
                     kindIf(
                             bothNumbers
@@ -119,23 +114,19 @@ enum InfixOperator {
                                             && left.isAssignableTo(ValueKind.STRING)),
                             ValueKind.BOOL);
             case MATCHES, CONTAINS, STARTS_WITH, ENDS_WITH -> kindIf(bothStrings, ValueKind.BOOL);
-            case RANGE ->
-                    kindIf(
-                            left.isAssignableTo(ValueKind.INT)
-                                    && right.isAssignableTo(ValueKind.INT),
-                            ValueKind.LIST);
+            case RANGE -> kindIf(areBoth(ValueKind.INT, left, right), ValueKind.LIST);
             case PLUS ->
                     bothNumbers || !bothStrings
                             ? kindIf(bothNumbers, arithmeticKind(left, right))
                             : Optional.of(ValueKind.STRING);
             case MINUS, TIMES -> kindIf(bothNumbers, arithmeticKind(left, right));
             case DIVIDED_BY, POWER -> kindIf(bothNumbers, ValueKind.FLOAT);
-            case REMAINDER ->
-                    kindIf(
-                            left.isAssignableTo(ValueKind.INT)
-                                    && right.isAssignableTo(ValueKind.INT),
-                            ValueKind.INT);
+            case REMAINDER -> kindIf(areBoth(ValueKind.INT, left, right), ValueKind.INT);
         };
+    }
+
+    private static boolean areBoth(ValueKind kind, ValueKind left, ValueKind right) {
+        return left.isAssignableTo(kind) && right.isAssignableTo(kind);
     }
 
     private static Optional<ValueKind> kindIf(boolean allowed, ValueKind kind) {

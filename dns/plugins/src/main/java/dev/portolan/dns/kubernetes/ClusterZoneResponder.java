@@ -206,18 +206,14 @@ public final class ClusterZoneResponder {
     }
 
     private Reply answerPtr(Query query, DomainName zone, byte[] address) {
-        List<ResourceRecord> records;
+        List<ResourceRecord> records = new ArrayList<>();
         try {
-            records =
-                    new ClusterPtrLookup(settings, index)
-                            .find(InetAddress.getByAddress(address)).stream()
-                                    .map(target ->
-                                            ResourceRecord.name(
-                                                    query.name(),
-                                                    RecordType.PTR,
-                                                    settings.ttlSeconds(),
-                                                    target))
-                                    .toList();
+            var lookup = new ClusterPtrLookup(settings, index);
+            for (DomainName target : lookup.find(InetAddress.getByAddress(address))) {
+                records.add(
+                        ResourceRecord.name(
+                                query.name(), RecordType.PTR, settings.ttlSeconds(), target));
+            }
         } catch (UnknownHostException e) {
             throw new IllegalArgumentException("an IP address must be 4 or 16 bytes long", e);
         }

@@ -132,16 +132,12 @@ public final class IndexedObjectParser {
     private static void addAddresses(JsonNode endpoint, List<Endpoint> endpoints) {
         JsonNode target = endpoint.path("targetRef");
         String pod = target.path("kind").asText("Pod").equals("Pod") ? text(target, "name") : "";
+        String hostname = text(endpoint, "hostname");
+        String zone = text(endpoint, "zone");
         for (String text : ObjectFields.strings(endpoint.path("addresses"))) {
             ClusterIpParser.parse(text)
                     .ifPresent(address ->
-                            endpoints.add(
-                                    new Endpoint(
-                                            address,
-                                            text,
-                                            text(endpoint, "hostname"),
-                                            pod,
-                                            text(endpoint, "zone"))));
+                            endpoints.add(new Endpoint(address, text, hostname, pod, zone)));
         }
     }
 

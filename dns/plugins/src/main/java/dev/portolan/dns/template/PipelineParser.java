@@ -110,15 +110,7 @@ final class PipelineParser {
                         yield new TemplateOperand.Dot();
                     }
                     case VARIABLE -> resolveVariable(token);
-                    case NAME ->
-                            new TemplateOperand.Function(
-                                    functions
-                                            .find(token.text())
-                                            .orElseThrow(() ->
-                                                    new TemplateException(
-                                                            "unknown function " + token.text(),
-                                                            text,
-                                                            token.position())));
+                    case NAME -> resolveFunction(token);
                     case SYMBOL -> parseParenthesized(token);
                 };
         List<String> fields = parseFields(token.type() == TemplateToken.Type.FIELD);
@@ -127,10 +119,16 @@ final class PipelineParser {
 
     private TemplateOperand resolveVariable(TemplateToken token) {
         if (!variables.contains(token.text())) {
-            throw new TemplateException(
-                    "unknown variable $" + token.text(), text, token.position());
+            throw errorAt(token, "unknown variable $" + token.text());
         }
         return new TemplateOperand.Variable(token.text());
+    }
+
+    private TemplateOperand resolveFunction(TemplateToken token) {
+        return functions
+                .find(token.text())
+                .map(TemplateOperand.Function::new)
+                .orElseThrow(() -> errorAt(token, "unknown function " + token.text()));
     }
 
     private TemplateOperand parseParenthesized(TemplateToken symbol) {
@@ -140,7 +138,7 @@ final class PipelineParser {
         }
         TemplatePipeline inner = parsePipeline();
         if (!accept(")")) {
-            throw new TemplateException("unclosed parenthesis", text, symbol.position());
+            throw errorAt(symbol, "unclosed parenthesis");
         }
         return new TemplateOperand.Parenthesized(inner);
     }
@@ -165,6 +163,10 @@ final class PipelineParser {
 
     private TemplateException unexpected() {
         TemplateToken token = tokens.get(position);
-        return new TemplateException("unexpected '" + token.text() + "'", text, token.position());
+        return errorAt(token, "unexpected '" + token.text() + "'");
+    }
+
+    private TemplateException errorAt(TemplateToken token, String message) {
+        return new TemplateException(message, text, token.position());
     }
 }

@@ -209,12 +209,10 @@ final class TemplateExecution {
             case TemplateOperand.Parenthesized parenthesized ->
                     evaluatePipeline(parenthesized.pipeline(), dot);
             case TemplateOperand.Function function ->
-                    function.body()
-                            .call(
-                                    new Arguments(
-                                            new TemplatePipeline.Command(function, List.of()),
-                                            Optional.empty(),
-                                            dot));
+                    evaluateCommand(
+                            new TemplatePipeline.Command(function, List.of()),
+                            Optional.empty(),
+                            dot);
             case TemplateOperand.FieldChain chain -> {
                 Object value = evaluateOperand(chain.receiver(), dot);
                 for (String field : chain.fields()) {

@@ -5,6 +5,7 @@ import dev.portolan.dns.plugin.ListenerOptions;
 import dev.portolan.dns.tls.DnsTlsCredentials;
 import dev.portolan.dns.tls.ReloadingTlsConfig;
 
+import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -132,20 +133,18 @@ final class HttpListener implements DnsListener {
                         ? SocketAddress.sharedRandomPort(
                                 1, bindAddress.getAddress().getHostAddress())
                         : SocketAddress.inetSocketAddress(bindAddress);
-        await(
-                vertx.deployVerticle(
-                        () ->
-                                context -> {
-                                    HttpServer server =
-                                            vertx.createHttpServer(options)
-                                                    .connectionHandler(this::onConnect)
-                                                    .requestHandler(requestHandler);
-                                    servers.add(server);
-                                    return server.listen(shared);
-                                },
-                        new DeploymentOptions()
-                                .setInstances(Runtime.getRuntime().availableProcessors())),
-                START_TIMEOUT);
+        var perCore =
+                new DeploymentOptions().setInstances(Runtime.getRuntime().availableProcessors());
+        Deployable listener =
+                _ -> {
+                    HttpServer server =
+                            vertx.createHttpServer(options)
+                                    .connectionHandler(this::onConnect)
+                                    .requestHandler(requestHandler);
+                    servers.add(server);
+                    return server.listen(shared);
+                };
+        await(vertx.deployVerticle(() -> listener, perCore), START_TIMEOUT);
     }
 
     /**

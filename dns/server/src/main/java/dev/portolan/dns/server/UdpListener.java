@@ -186,17 +186,11 @@ final class UdpListener implements AutoCloseable {
         if (maybeRouted.isEmpty()) {
             return responder.encodeError(decoded, encoder);
         }
-        QueryResponder.RoutedQuery routed =
-                guard.isEmpty()
-                        ? maybeRouted.get()
-                        : maybeRouted
-                                .get()
-                                .withVerdict(
-                                        guard.get()
-                                                .checkUdp(
-                                                        maybeRouted.get().query(),
-                                                        client.getAddress(),
-                                                        receivedNanos));
+        QueryResponder.RoutedQuery routed = maybeRouted.get();
+        if (guard.isPresent()) {
+            var verdict = guard.get().checkUdp(routed.query(), client.getAddress(), receivedNanos);
+            routed = routed.withVerdict(verdict);
+        }
         if (routed.mayBlock()) {
             answerAsync(routed, index, receivedNanos, client);
             return 0;

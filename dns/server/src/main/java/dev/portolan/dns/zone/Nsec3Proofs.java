@@ -44,12 +44,12 @@ final class Nsec3Proofs implements DenialProofs {
          */
         static Optional<Parameters> of(ResourceRecord record) {
             byte[] data = record.dataCopy();
-            return data[0] != SHA1
-                    ? Optional.empty()
-                    : Optional.of(
-                            new Parameters(
-                                    (data[2] & 0xff) << 8 | (data[3] & 0xff),
-                                    ByteBuffer.wrap(data, 5, data[4] & 0xff).slice()));
+            if (data[0] != SHA1) {
+                return Optional.empty();
+            }
+            int iterations = (data[2] & 0xff) << 8 | (data[3] & 0xff);
+            ByteBuffer salt = ByteBuffer.wrap(data, 5, data[4] & 0xff).slice();
+            return Optional.of(new Parameters(iterations, salt));
         }
     }
 

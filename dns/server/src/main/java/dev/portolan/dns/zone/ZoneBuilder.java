@@ -53,14 +53,8 @@ final class ZoneBuilder {
         if (apex == null || soaSet == null) {
             throw new ZoneException("no SOA record for " + origin);
         }
-        return new Zone(
-                origin,
-                zoneRecords,
-                nodes,
-                apex,
-                soaSet,
-                buildProofs(nodes, apex),
-                ZoneHistory.NONE);
+        DenialProofs proofs = buildProofs(nodes, apex);
+        return new Zone(origin, zoneRecords, nodes, apex, soaSet, proofs, ZoneHistory.NONE);
     }
 
     private void add(ResourceRecord record) {

@@ -155,14 +155,7 @@ final class ZoneLookup {
                 putProof(proofs.noData(zoneCut));
             }
         }
-        return new ZoneAnswer(
-                ResponseCode.NOERROR,
-                followedAlias,
-                answers,
-                authority,
-                additional,
-                Optional.empty(),
-                false);
+        return finalAnswer(ResponseCode.NOERROR, followedAlias, false);
     }
 
     /**
@@ -182,14 +175,7 @@ final class ZoneLookup {
                             ? proofs.noData(node)
                             : proofs.wildcardNoData(name, encloser, node));
         }
-        return new ZoneAnswer(
-                ResponseCode.NOERROR,
-                true,
-                answers,
-                authority,
-                additional,
-                Optional.empty(),
-                node.isEmpty() && !followedAlias);
+        return finalAnswer(ResponseCode.NOERROR, true, node.isEmpty() && !followedAlias);
     }
 
     private ZoneAnswer nameError(DomainName name, ZoneNode encloser) {
@@ -197,14 +183,12 @@ final class ZoneLookup {
         if (!followedAlias || strict) {
             putProof(proofs.nameError(name, encloser));
         }
+        return finalAnswer(ResponseCode.NXDOMAIN, true, !followedAlias);
+    }
+
+    private ZoneAnswer finalAnswer(int code, boolean authoritative, boolean isUnknown) {
         return new ZoneAnswer(
-                ResponseCode.NXDOMAIN,
-                true,
-                answers,
-                authority,
-                additional,
-                Optional.empty(),
-                !followedAlias);
+                code, authoritative, answers, authority, additional, Optional.empty(), isUnknown);
     }
 
     private ZoneAnswer answer(int code, Optional<DomainName> externalTarget) {

@@ -27,15 +27,12 @@ public final class AclSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        List<AclRule> rules =
-                input.directives().stream()
-                        .map(directive ->
-                                new AclRule(
-                                        input.zonesOrBlock(directive.args()),
-                                        directive.block().stream()
-                                                .map(AclSetup::parsePolicy)
-                                                .toList()))
-                        .toList();
+        List<AclRule> rules = new ArrayList<>();
+        for (Directive directive : input.directives()) {
+            var zones = input.zonesOrBlock(directive.args());
+            var policies = directive.block().stream().map(AclSetup::parsePolicy).toList();
+            rules.add(new AclRule(zones, policies));
+        }
         return Optional.of(
                 new AclPlugin(rules, input.services().registry(), input.context().viewName()));
     }

@@ -74,14 +74,10 @@ public final class BindSetup implements PluginSetup {
             throw DirectiveArguments.error(
                     token, "cannot read the addresses of " + token.text() + ": " + e);
         }
-        return List.of(
-                IpLiteral.format(
-                        IpLiteral.parse(token.text())
-                                .orElseThrow(() ->
-                                        DirectiveArguments.error(
-                                                token,
-                                                "not a valid IP address or interface name: "
-                                                        + token.text()))));
+        String problem = "not a valid IP address or interface name: " + token.text();
+        return IpLiteral.parse(token.text())
+                .map(address -> List.of(IpLiteral.format(address)))
+                .orElseThrow(() -> DirectiveArguments.error(token, problem));
     }
 
     /** Formats an address. A link-local IPv6 address gets the interface name as its scope. */

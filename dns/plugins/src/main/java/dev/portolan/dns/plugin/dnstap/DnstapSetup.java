@@ -12,7 +12,6 @@ import dev.portolan.dns.plugin.log.QueryLogFormat;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -113,17 +112,16 @@ public final class DnstapSetup implements PluginSetup {
         line.requireMinArgs(1);
         Set<Message.Type> types = EnumSet.noneOf(Message.Type.class);
         for (CorefileToken token : line.args()) {
-            types.add(
-                    Arrays.stream(Message.Type.values())
-                            .filter(type -> type.name().equals(token.text()))
-                            .findFirst()
-                            .orElseThrow(() ->
-                                    DirectiveArguments.error(
-                                            token,
-                                            "unknown message type "
-                                                    + token.text()
-                                                    + "; use CLIENT_QUERY, CLIENT_RESPONSE,"
-                                                    + " FORWARDER_QUERY or FORWARDER_RESPONSE")));
+            try {
+                types.add(Message.Type.valueOf(token.text()));
+            } catch (IllegalArgumentException _) {
+                throw DirectiveArguments.error(
+                        token,
+                        "unknown message type "
+                                + token.text()
+                                + "; use CLIENT_QUERY, CLIENT_RESPONSE,"
+                                + " FORWARDER_QUERY or FORWARDER_RESPONSE");
+            }
         }
         return types;
     }

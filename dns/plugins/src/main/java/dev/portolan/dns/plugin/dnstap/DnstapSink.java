@@ -62,16 +62,11 @@ final class DnstapSink {
             Optional<Reply> reply,
             long durationNanos) {
         if (logsForwarders) {
-            String extra =
-                    settings.extra().isEmpty()
-                            ? ""
-                            : formatExtra(
-                                    new DnsExchange(
-                                            request,
-                                            reply.orElse(NO_RESPONSE),
-                                            0,
-                                            0,
-                                            durationNanos));
+            String extra = "";
+            if (!settings.extra().isEmpty()) {
+                Reply response = reply.orElse(NO_RESPONSE);
+                extra = formatExtra(new DnsExchange(request, response, 0, 0, durationNanos));
+            }
             sender.offer(
                     new DnstapEvent.UpstreamExchange(
                             request, upstream, reply, clock.instant(), durationNanos, extra));

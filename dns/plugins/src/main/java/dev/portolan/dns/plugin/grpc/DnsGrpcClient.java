@@ -73,20 +73,16 @@ final class DnsGrpcClient implements AutoCloseable {
 
     /** Starts the event loop. Must precede the first query. */
     void start() {
+        var noFiles =
+                new FileSystemOptions()
+                        .setFileCachingEnabled(false)
+                        .setClassPathResolvingEnabled(false);
         Vertx vertx =
                 Vertx.vertx(
-                        new VertxOptions()
-                                .setEventLoopPoolSize(1)
-                                .setFileSystemOptions(
-                                        new FileSystemOptions()
-                                                .setFileCachingEnabled(false)
-                                                .setClassPathResolvingEnabled(false)));
+                        new VertxOptions().setEventLoopPoolSize(1).setFileSystemOptions(noFiles));
         var pool = new PoolOptions().setHttp2MaxSize(maxConnections);
-        client =
-                Optional.of(
-                        new RunningClient(
-                                vertx,
-                                GrpcClient.client(vertx, vertx.createHttpClient(options, pool))));
+        GrpcClient grpc = GrpcClient.client(vertx, vertx.createHttpClient(options, pool));
+        client = Optional.of(new RunningClient(vertx, grpc));
     }
 
     /**

@@ -13,6 +13,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Parses the Corefile directive {@code prometheus [ADDRESS] { runtime_metrics }} and serves {@code
@@ -40,18 +41,15 @@ public final class PrometheusSetup implements PluginSetup {
                 directive.args().isEmpty()
                         ? new InetSocketAddress("localhost", DEFAULT_PORT)
                         : DirectiveArguments.listenAddress(directive.args().getFirst());
-        var endpoint =
-                new HttpEndpoint(
-                        "prometheus",
-                        address,
-                        "/metrics",
-                        () ->
-                                new HttpContent(
-                                        200,
-                                        CONTENT_TYPE,
-                                        LegacyForwardMetrics.appendTo(registry.scrape())
-                                                + ProcessMetrics.buildInfo()
-                                                + ProcessMetrics.versionInfo(context)));
+        Supplier<HttpContent> scrape =
+                () ->
+                        new HttpContent(
+                                200,
+                                CONTENT_TYPE,
+                                LegacyForwardMetrics.appendTo(registry.scrape())
+                                        + ProcessMetrics.buildInfo()
+                                        + ProcessMetrics.versionInfo(context));
+        var endpoint = new HttpEndpoint("prometheus", address, "/metrics", scrape);
         if (context.addHttpEndpoint(endpoint)) {
             context.addTask(() -> {
                 ProcessMetrics.registerProcessMetrics(registry);

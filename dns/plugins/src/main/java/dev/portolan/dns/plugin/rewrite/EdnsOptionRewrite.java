@@ -46,15 +46,8 @@ record EdnsOptionRewrite(Action action, int code, EdnsOptionValue data, boolean 
             return Optional.empty();
         }
         List<EdnsOption> options = replaceOption(edns.options(), replacement);
-        state.setQuery(
-                state.query()
-                        .withEdns(
-                                Optional.of(
-                                        new Query.Edns(
-                                                edns.payload(),
-                                                edns.version(),
-                                                edns.dnssecOk(),
-                                                options))));
+        var rewritten = new Query.Edns(edns.payload(), edns.version(), edns.dnssecOk(), options);
+        state.setQuery(state.query().withEdns(Optional.of(rewritten)));
         return Optional.of(reverts ? reply -> revert(reply, original) : ResponseRewrite.NONE);
     }
 

@@ -54,12 +54,8 @@ final class TemplateMatch implements TemplateFields {
 
     /** Creates a match for a directive without a {@code match} line. */
     static TemplateMatch withoutPattern(Request request, String zone, Query effectiveQuery) {
-        return new TemplateMatch(
-                request,
-                zone,
-                effectiveQuery,
-                List.of(effectiveQuery.name().lowerCase()),
-                Map.of());
+        List<String> captures = List.of(effectiveQuery.name().lowerCase());
+        return new TemplateMatch(request, zone, effectiveQuery, captures, Map.of());
     }
 
     /**

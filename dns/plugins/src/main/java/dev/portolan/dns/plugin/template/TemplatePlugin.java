@@ -95,14 +95,10 @@ final class TemplatePlugin implements Plugin {
     private static Optional<TemplateMatch> match(
             TemplateRule rule, Request request, DomainName zone) {
         Query query = request.query();
-        Query effectiveQuery =
-                query.withQuestion(
-                                query.name(),
-                                query.type() == RecordType.ANY ? rule.type() : query.type())
-                        .withClass(
-                                query.recordClass() == RecordClass.ANY
-                                        ? rule.recordClass()
-                                        : query.recordClass());
+        int type = query.type() == RecordType.ANY ? rule.type() : query.type();
+        int recordClass =
+                query.recordClass() == RecordClass.ANY ? rule.recordClass() : query.recordClass();
+        Query effectiveQuery = query.withQuestion(query.name(), type).withClass(recordClass);
         if (rule.patterns().isEmpty()) {
             return evaluateConditions(
                     rule, TemplateMatch.withoutPattern(request, zone.lowerCase(), effectiveQuery));

@@ -33,21 +33,17 @@ final class QueryTracer implements AutoCloseable {
     QueryTracer(TraceSettings settings) {
         TraceSettings.ExportOptions export = settings.export();
         this.sharesClientSpan = settings.sharesClientSpan();
+        Attributes service =
+                Attributes.builder().put("service.name", settings.serviceName()).build();
+        int batchSize = Math.min(export.maxBatchSize(), export.maxQueueSize());
         this.provider =
                 SdkTracerProvider.builder()
                         .setIdGenerator(idGenerator)
-                        .setResource(
-                                Resource.create(
-                                        Attributes.builder()
-                                                .put("service.name", settings.serviceName())
-                                                .build()))
+                        .setResource(Resource.create(service))
                         .addSpanProcessor(
                                 BatchSpanProcessor.builder(createExporter(settings))
                                         .setMaxQueueSize(export.maxQueueSize())
-                                        .setMaxExportBatchSize(
-                                                Math.min(
-                                                        export.maxBatchSize(),
-                                                        export.maxQueueSize()))
+                                        .setMaxExportBatchSize(batchSize)
                                         .setScheduleDelay(export.batchInterval())
                                         .build())
                         .build();

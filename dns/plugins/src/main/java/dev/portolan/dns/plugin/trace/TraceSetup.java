@@ -43,16 +43,30 @@ public final class TraceSetup implements PluginSetup {
         long sampleEvery = 1;
         String service = DEFAULT_SERVICE;
         boolean sharesClientSpan = false;
-        ExportOptions export = ExportOptions.DEFAULT;
+        ExportOptions defaults = ExportOptions.DEFAULT;
+        int queueSize = defaults.maxQueueSize();
+        int batchSize = defaults.maxBatchSize();
+        Duration interval = defaults.batchInterval();
+        double analyticsRate = defaults.analyticsRate();
         for (Directive line : directive.block()) {
             switch (line.keyword()) {
                 case "every" ->
                         sampleEvery = DirectiveArguments.integer(line, 0, Integer.MAX_VALUE);
                 case "service" -> service = line.singleArg();
                 case "client_server" -> sharesClientSpan = parseClientServer(line, collector);
-                default -> export = parseExportOption(directive, line, export, collector);
+                // Despite their names, the zipkin_max_* options apply to every collector.
+                case "zipkin_max_backlog_size" ->
+                        queueSize = parseSize(line, defaults.maxQueueSize());
+                case "zipkin_max_batch_size" ->
+                        batchSize = parseSize(line, defaults.maxBatchSize());
+                case "zipkin_max_batch_interval" -> interval = DirectiveArguments.duration(line);
+                case "datadog_analytics_rate" ->
+                        analyticsRate = parseAnalyticsRate(line, collector);
+                default -> throw directive.unknownProperty(line);
             }
         }
+        interval = interval.isZero() ? defaults.batchInterval() : interval;
+        var export = new ExportOptions(queueSize, batchSize, interval, analyticsRate);
         return new TraceSettings(collector, url, sampleEvery, service, sharesClientSpan, export);
     }
 
@@ -122,43 +136,6 @@ public final class TraceSetup implements PluginSetup {
             case "1", "t", "T", "true", "TRUE", "True" -> true;
             case "0", "f", "F", "false", "FALSE", "False" -> false;
             default -> throw line.error("\"" + text + "\" is neither true nor false");
-        };
-    }
-
-    /**
-     * Parses an option of the span exporter. Despite their names, the {@code zipkin_max_*} options
-     * apply to every collector.
-     */
-    private static ExportOptions parseExportOption(
-            Directive directive, Directive line, ExportOptions current, Collector collector) {
-        return switch (line.keyword()) {
-            case "zipkin_max_backlog_size" ->
-                    new ExportOptions(
-                            parseSize(line, ExportOptions.DEFAULT.maxQueueSize()),
-                            current.maxBatchSize(),
-                            current.batchInterval(),
-                            current.analyticsRate());
-            case "zipkin_max_batch_size" ->
-                    new ExportOptions(
-                            current.maxQueueSize(),
-                            parseSize(line, ExportOptions.DEFAULT.maxBatchSize()),
-                            current.batchInterval(),
-                            current.analyticsRate());
-            case "zipkin_max_batch_interval" -> {
-                Duration interval = DirectiveArguments.duration(line);
-                yield new ExportOptions(
-                        current.maxQueueSize(),
-                        current.maxBatchSize(),
-                        interval.isZero() ? ExportOptions.DEFAULT.batchInterval() : interval,
-                        current.analyticsRate());
-            }
-            case "datadog_analytics_rate" ->
-                    new ExportOptions(
-                            current.maxQueueSize(),
-                            current.maxBatchSize(),
-                            current.batchInterval(),
-                            parseAnalyticsRate(line, collector));
-            default -> throw directive.unknownProperty(line);
         };
     }
 
