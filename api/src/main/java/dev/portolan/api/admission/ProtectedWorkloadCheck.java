@@ -99,12 +99,8 @@ final class ProtectedWorkloadCheck implements AdmissionCheck {
         boolean needsNewGroup() {
             Set<String> leases =
                     application.spec().groups().stream()
-                            .map(group ->
-                                    VolumeGroup.leaseKey(
-                                                    application
-                                                            .groupName(group)
-                                                            .forPod(replicas() - 1))
-                                            .name())
+                            .map(group -> application.groupName(group).forPod(replicas() - 1))
+                            .map(group -> VolumeGroup.leaseKey(group).name())
                             .collect(Collectors.toSet());
             return objects.list(ResourceType.LEASES, Namespace.SYSTEM).stream()
                     .noneMatch(lease -> leases.contains(lease.name()));
@@ -132,15 +128,12 @@ final class ProtectedWorkloadCheck implements AdmissionCheck {
                 && input.object().has("spec", "csiAddons")
                 && !input.keeps("spec", "csiAddons")) {
             // An application that has a primary keeps its engine.
+            String policy = input.object().name();
             causes =
                     whenScaledConflicts(
                             input,
                             applications(input)
-                                    .filter(application ->
-                                            application
-                                                    .spec()
-                                                    .policyRef()
-                                                    .equals(input.object().name())),
+                                    .filter(each -> each.spec().policyRef().equals(policy)),
                             found -> found.application().status().primary().isEmpty(),
                             "spec.csiAddons");
         }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 
 import dev.portolan.api.protocol.RequestPath;
 import dev.portolan.api.security.UserIdentity;
+import dev.portolan.model.resource.ResourceType;
 
 import org.jspecify.annotations.Nullable;
 
@@ -90,50 +91,44 @@ public final class AuditPolicy {
         }
 
         boolean matches(Optional<UserIdentity> user, AuditAttributes request) {
+            List<String> groups = user.map(UserIdentity::groups).orElse(List.of());
             if (!isEmptyOrContains(users, user.map(UserIdentity::user).orElse(""))
                     || !isEmptyOrContains(verbs, request.verb())
-                    || (!userGroups.isEmpty()
-                            && Collections.disjoint(
-                                    userGroups,
-                                    user.map(UserIdentity::groups).orElse(List.of())))) {
+                    || (!userGroups.isEmpty() && Collections.disjoint(userGroups, groups))) {
                 return false;
             }
             if (!resources.isEmpty() || !namespaces.isEmpty()) {
                 return isEmptyOrContains(namespaces, request.namespace())
-                        && request.resource()
-                                .filter(resource ->
-                                        resources.isEmpty()
-                                                || resources.stream()
-                                                        .anyMatch(group -> group.matches(resource)))
-                                .isPresent();
+                        && request.resource().filter(this::covers).isPresent();
             }
             return nonResourceURLs.isEmpty()
                     || (request.resource().isEmpty()
                             && nonResourceURLs.stream()
-                                    .anyMatch(url ->
-                                            url.endsWith("*")
-                                                    ? request.path()
-                                                            .startsWith(url.replace("*", ""))
-                                                    : request.path().equals(url)));
+                                    .anyMatch(url -> matchesUrl(url, request.path())));
+        }
+
+        private boolean covers(RequestPath.Resource resource) {
+            return resources.isEmpty()
+                    || resources.stream().anyMatch(group -> group.matches(resource));
+        }
+
+        private static boolean matchesUrl(String url, String path) {
+            return url.endsWith("*") ? path.startsWith(url.replace("*", "")) : path.equals(url);
         }
 
         Level levelFor(AuditAttributes request) {
-            boolean hasUnnamedSecrets =
-                    request.secretType()
-                            .filter(type ->
-                                    resources.stream()
-                                            .noneMatch(group ->
-                                                    group.group().equals(type.group())
-                                                            && group.resources()
-                                                                    .contains(type.plural())))
-                            .isPresent();
-            return level != Level.None
-                            && (hasUnnamedSecrets
-                                    || request.resource()
-                                            .filter(RequestPath.Resource::carriesToken)
-                                            .isPresent())
-                    ? Level.Metadata
-                    : level;
+            boolean isConfidential =
+                    request.secretType().filter(type -> !names(type)).isPresent()
+                            || request.resource()
+                                    .filter(RequestPath.Resource::carriesToken)
+                                    .isPresent();
+            return level != Level.None && isConfidential ? Level.Metadata : level;
+        }
+
+        private boolean names(ResourceType type) {
+            return resources.stream()
+                    .filter(group -> group.group().equals(type.group()))
+                    .anyMatch(group -> group.resources().contains(type.plural()));
         }
     }
 

@@ -54,11 +54,9 @@ public final class ProtobufBody {
                                                     + " of \""
                                                     + apiVersion
                                                     + "\""));
+            var raw = (ByteString) ProtobufToJson.field(envelope, "raw");
             ObjectNode object =
-                    ProtobufToJson.toObject(
-                            BoundedProtobufParser.parse(
-                                    descriptor,
-                                    (ByteString) ProtobufToJson.field(envelope, "raw")));
+                    ProtobufToJson.toObject(BoundedProtobufParser.parse(descriptor, raw));
             return object.put("apiVersion", apiVersion).put("kind", kind);
         } catch (IOException | DateTimeException | ArithmeticException e) {
             throw ApiErrors.badRequest("the body does not parse: " + e.getMessage());

@@ -96,9 +96,8 @@ public record ScaleSubresourceClient(
                 registry.byKind(target.apiVersion(), target.kind())
                         .or(() ->
                                 registry.kinds().stream()
-                                        .filter(served ->
-                                                served.kind().equals(target.kind())
-                                                        && served.group().equals(target.group()))
+                                        .filter(served -> served.kind().equals(target.kind()))
+                                        .filter(served -> served.group().equals(target.group()))
                                         .findFirst())
                         .orElseThrow(() ->
                                 new ScaleException(
@@ -112,21 +111,13 @@ public record ScaleSubresourceClient(
 
     private Scale read(ServedKind kind, ResourceKey key, ReadConsistency level)
             throws ScaleException {
-        StoredObject object =
-                store.get(key, level)
-                        .orElseThrow(() ->
-                                new ScaleException(
-                                        "%s \"%s\" not found"
-                                                .formatted(
-                                                        new ResourceType(
-                                                                kind.group(),
-                                                                kind.plural() + "/scale"),
-                                                        key.name())));
-        return new Scale(
-                object,
-                kind.scale()
-                        .orElseThrow()
-                        .desiredReplicas(VersionConversion.served(kind, object).content()));
+        Optional<StoredObject> object = store.get(key, level);
+        if (object.isEmpty()) {
+            var type = new ResourceType(kind.group(), kind.plural() + "/scale");
+            throw new ScaleException("%s \"%s\" not found".formatted(type, key.name()));
+        }
+        Document served = VersionConversion.served(kind, object.get()).content();
+        return new Scale(object.get(), kind.scale().orElseThrow().desiredReplicas(served));
     }
 
     private ApiResponse.Buffered send(ServedKind kind, StoredObject object, int replicas) {

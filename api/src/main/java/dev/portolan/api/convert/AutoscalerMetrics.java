@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -85,48 +86,32 @@ record AutoscalerMetrics(String value) {
 
     private FieldMapping mappingOf(String source) {
         String numbers = "/" + value;
-        return new FieldMapping(
-                switch (source) {
-                    case "pods" ->
-                            Map.of(
-                                    "/metric/name",
-                                    "/metricName",
-                                    "/metric/selector",
-                                    "/selector",
-                                    numbers + "/averageValue",
-                                    numbers + "AverageValue");
-                    case "object" ->
-                            Map.of(
-                                    "/describedObject",
-                                    "/target",
-                                    "/metric/name",
-                                    "/metricName",
-                                    "/metric/selector",
-                                    "/selector",
-                                    numbers + "/value",
-                                    numbers + "Value",
-                                    numbers + "/averageValue",
-                                    "/averageValue");
-                    case "external" ->
-                            Map.of(
-                                    "/metric/name",
-                                    "/metricName",
-                                    "/metric/selector",
-                                    "/metricSelector",
-                                    numbers + "/value",
-                                    numbers + "Value",
-                                    numbers + "/averageValue",
-                                    numbers + "AverageValue");
-                    default ->
-                            Map.of(
-                                    "/name",
-                                    "/name",
-                                    "/container",
-                                    "/container",
-                                    numbers + "/averageUtilization",
-                                    numbers + "AverageUtilization",
-                                    numbers + "/averageValue",
-                                    numbers + "AverageValue");
-                });
+        Map<String, String> paths = new HashMap<>();
+        paths.put(
+                numbers + "/averageValue",
+                source.equals("object") ? "/averageValue" : numbers + "AverageValue");
+        switch (source) {
+            case "pods" -> {
+                paths.put("/metric/name", "/metricName");
+                paths.put("/metric/selector", "/selector");
+            }
+            case "object" -> {
+                paths.put("/describedObject", "/target");
+                paths.put("/metric/name", "/metricName");
+                paths.put("/metric/selector", "/selector");
+                paths.put(numbers + "/value", numbers + "Value");
+            }
+            case "external" -> {
+                paths.put("/metric/name", "/metricName");
+                paths.put("/metric/selector", "/metricSelector");
+                paths.put(numbers + "/value", numbers + "Value");
+            }
+            default -> {
+                paths.put("/name", "/name");
+                paths.put("/container", "/container");
+                paths.put(numbers + "/averageUtilization", numbers + "AverageUtilization");
+            }
+        }
+        return new FieldMapping(paths);
     }
 }

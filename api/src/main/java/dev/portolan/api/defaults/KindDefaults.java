@@ -48,15 +48,7 @@ public final class KindDefaults {
                     case "Pod" ->
                             !stored.has("spec", "schedulerName")
                                     || !stored.has("spec", "restartPolicy");
-                    case "Job" ->
-                            stored.labels().isEmpty()
-                                    || stored.labels()
-                                            .equals(
-                                                    stored.textMap(
-                                                            "spec",
-                                                            "template",
-                                                            "metadata",
-                                                            "labels"));
+                    case "Job" -> stored.labels().isEmpty() || hasTemplateLabels(stored);
                     case "ReplicationController" -> stored.labels().isEmpty();
                     default -> false;
                 };
@@ -66,6 +58,10 @@ public final class KindDefaults {
                         .map(kind -> served(kind, stored))
                         .orElse(stored)
                 : stored;
+    }
+
+    private static boolean hasTemplateLabels(Document job) {
+        return job.labels().equals(job.textMap("spec", "template", "metadata", "labels"));
     }
 
     /**

@@ -88,17 +88,15 @@ public final class ClientConnection {
                                 if (handshake.isSuccess()
                                         && ApplicationProtocolNames.HTTP_2.equals(
                                                 tls.applicationProtocol())) {
-                                    channel.pipeline()
-                                            .addAfter(
-                                                    context.name(),
-                                                    null,
-                                                    new ReadPacer(() ->
-                                                            account == null
-                                                                    ? 0
-                                                                    : account.readDelayNanos()));
+                                    var pacer = new ReadPacer(this::readDelayNanos);
+                                    channel.pipeline().addAfter(context.name(), null, pacer);
                                 }
                             });
         }
+    }
+
+    private long readDelayNanos() {
+        return account == null ? 0 : account.readDelayNanos();
     }
 
     /**

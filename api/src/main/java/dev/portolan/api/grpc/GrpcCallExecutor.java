@@ -98,24 +98,22 @@ final class GrpcCallExecutor {
         Context context = vertx.getOrCreateContext();
         onRequest(
                 call,
-                (request, caller, permit) ->
-                        start(
-                                context,
-                                call,
-                                permit,
-                                () -> {
-                                    // A queued call keeps its message even if the client cancels
-                                    // it.
-                                    permit.reserveInput(request.getSerializedSize());
-                                    A response =
-                                            permit.execute(() ->
-                                                    handleUnary(call, request, caller, handler));
-                                    int bytes = response.getSerializedSize();
-                                    permit.reserveOutput(bytes);
-                                    context.runOnContext(_ ->
-                                            tryWrite(() -> call.response().end(response))
-                                                    .onComplete(_ -> permit.releaseOutput(bytes)));
-                                }));
+                (request, caller, permit) -> {
+                    Task task =
+                            () -> {
+                                // A queued call keeps its message even if the client cancels it.
+                                permit.reserveInput(request.getSerializedSize());
+                                A response =
+                                        permit.execute(
+                                                () -> handleUnary(call, request, caller, handler));
+                                int bytes = response.getSerializedSize();
+                                permit.reserveOutput(bytes);
+                                context.runOnContext(_ ->
+                                        tryWrite(() -> call.response().end(response))
+                                                .onComplete(_ -> permit.releaseOutput(bytes)));
+                            };
+                    start(context, call, permit, task);
+                });
     }
 
     private <Q extends Message, A> A handleUnary(
@@ -139,15 +137,10 @@ final class GrpcCallExecutor {
         Context context = vertx.getOrCreateContext();
         onRequest(
                 call,
-                (_, caller, permit) ->
-                        start(
-                                context,
-                                call,
-                                permit,
-                                () ->
-                                        execute(
-                                                permit,
-                                                () -> handler.accept(impersonate(call, caller)))));
+                (_, caller, permit) -> {
+                    Runnable handle = () -> handler.accept(impersonate(call, caller));
+                    start(context, call, permit, () -> execute(permit, handle));
+                });
     }
 
     /**

@@ -112,15 +112,13 @@ public final class GrpcPluginClient implements PlacementPluginClient, AutoClosea
                 new HttpClientOptions()
                         .setProtocolVersion(HttpVersion.HTTP_2)
                         .setConnectTimeout((int) spec.timeout().toMillis());
-        spec.caCertificate()
-                .ifPresentOrElse(
-                        pem ->
-                                options.setSsl(true)
-                                        .setUseAlpn(true)
-                                        .setTrustOptions(
-                                                new PemTrustOptions()
-                                                        .addCertValue(Buffer.buffer(pem))),
-                        () -> options.setHttp2ClearTextUpgrade(false));
+        if (spec.caCertificate().isPresent()) {
+            var trust =
+                    new PemTrustOptions().addCertValue(Buffer.buffer(spec.caCertificate().get()));
+            options.setSsl(true).setUseAlpn(true).setTrustOptions(trust);
+        } else {
+            options.setHttp2ClearTextUpgrade(false);
+        }
         return GrpcClient.client(vertx, options);
     }
 

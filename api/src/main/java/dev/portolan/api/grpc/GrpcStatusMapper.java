@@ -57,19 +57,14 @@ final class GrpcStatusMapper {
     }
 
     private static String encodeDetails(GrpcStatus status, UnplacedReplicasException unplaced) {
-        return Base64.getEncoder()
-                .withoutPadding()
-                .encodeToString(
-                        Status.newBuilder()
-                                .setCode(status.code)
-                                .setMessage(String.valueOf(unplaced.getMessage()))
-                                .addDetails(
-                                        Any.pack(
-                                                PlacementProtos.toDecision(
-                                                        unplaced.plan(),
-                                                        unplaced.plan().verdicts())))
-                                .build()
-                                .toByteArray());
+        var decision = PlacementProtos.toDecision(unplaced.plan(), unplaced.plan().verdicts());
+        Status details =
+                Status.newBuilder()
+                        .setCode(status.code)
+                        .setMessage(String.valueOf(unplaced.getMessage()))
+                        .addDetails(Any.pack(decision))
+                        .build();
+        return Base64.getEncoder().withoutPadding().encodeToString(details.toByteArray());
     }
 
     static GrpcStatus statusOf(Throwable failure) {

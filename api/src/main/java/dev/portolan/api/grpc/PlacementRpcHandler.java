@@ -60,16 +60,14 @@ final class PlacementRpcHandler {
     private PlaceResponse place(PlaceRequest request, UserIdentity identity) {
         PlacementDecision decision =
                 switch (request.getWhatCase()) {
-                    case MANIFEST ->
-                            request.getDryRun()
-                                    ? dryRunDecision(
-                                            request,
-                                            operations.preview(request.getManifest(), identity))
-                                    : PlacementProtos.toDecision(
-                                            operations.place(
-                                                    request.getManifest(),
-                                                    request.getAllOrNothing(),
-                                                    identity));
+                    case MANIFEST -> {
+                        var manifest = request.getManifest();
+                        yield request.getDryRun()
+                                ? dryRunDecision(request, operations.preview(manifest, identity))
+                                : PlacementProtos.toDecision(
+                                        operations.place(
+                                                manifest, request.getAllOrNothing(), identity));
+                    }
                     case WORKLOAD -> {
                         WorkloadRef workload =
                                 PlacementProtos.convertReference(request.getWorkload());

@@ -32,17 +32,15 @@ final class WhatIfOperations {
      */
     WhatIfResponse simulate(WhatIfRequest request, UserIdentity caller) {
         try {
-            WhatIf.Outcome outcome =
-                    whatIf.simulate(
-                            request.getSuppositionsList().stream()
-                                    .map(message ->
-                                            PlacementProtos.toHypothesis(
-                                                    message,
-                                                    manifest ->
-                                                            Document.wrap(
-                                                                    ManifestWriter.parse(manifest)),
-                                                    manifest -> dryRunApply(manifest, caller)))
-                                    .toList());
+            var hypotheses =
+                    request.getSuppositionsList().stream()
+                            .map(message ->
+                                    PlacementProtos.toHypothesis(
+                                            message,
+                                            manifest ->
+                                                    Document.wrap(ManifestWriter.parse(manifest)),
+                                            manifest -> dryRunApply(manifest, caller)));
+            WhatIf.Outcome outcome = whatIf.simulate(hypotheses.toList());
             return WhatIfResponse.newBuilder()
                     .addAllChanges(
                             outcome.changes().stream().map(PlacementProtos::toChange).toList())

@@ -66,14 +66,10 @@ final class HealthChecks {
             Optional<String> failure =
                     excluded.contains(check) ? Optional.empty() : failureOf(check);
             passed &= failure.isEmpty();
+            String success = "[+]" + check + (excluded.contains(check) ? " excluded: ok" : " ok");
             report.append(
                             failure.map(reason -> "[-]" + check + " failed: " + reason)
-                                    .orElse(
-                                            "[+]"
-                                                    + check
-                                                    + (excluded.contains(check)
-                                                            ? " excluded: ok"
-                                                            : " ok")))
+                                    .orElse(success))
                     .append('\n');
         }
         report.append(endpoint.substring(1)).append(passed ? " check passed\n" : " check failed\n");

@@ -2,6 +2,7 @@ package dev.portolan.api.patch;
 
 import dev.portolan.model.resource.Document;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /** The result of a server-side apply. */
@@ -17,15 +18,12 @@ public sealed interface ApplyResult {
 
         /** Returns the conflicts with the managers described in another version, as for a Scale. */
         public Conflicts namingVersion(String actual, String shown) {
-            return new Conflicts(
-                    conflicts.stream()
-                            .map(conflict ->
-                                    new Conflict(
-                                            conflict.manager(),
-                                            conflict.owner()
-                                                    .replace(" using " + actual, " using " + shown),
-                                            conflict.field()))
-                            .toList());
+            List<Conflict> renamed = new ArrayList<>();
+            for (Conflict conflict : conflicts) {
+                String owner = conflict.owner().replace(" using " + actual, " using " + shown);
+                renamed.add(new Conflict(conflict.manager(), owner, conflict.field()));
+            }
+            return new Conflicts(List.copyOf(renamed));
         }
 
         /** Returns the Status message in Kubernetes' wording. */

@@ -13,6 +13,7 @@ import dev.portolan.model.resource.Document;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -196,15 +197,14 @@ public final class ServerSideApply {
 
         private static Map<ManagerId, VersionedSet> withoutAllowed(
                 Map<ManagerId, VersionedSet> conflicts, FieldSet allowed) {
-            return conflicts.entrySet().stream()
-                    .filter(entry -> !entry.getValue().fields().difference(allowed).isEmpty())
-                    .collect(
-                            Collectors.toMap(
-                                    Map.Entry::getKey,
-                                    entry ->
-                                            new VersionedSet(
-                                                    entry.getValue().fields().difference(allowed),
-                                                    entry.getValue().apiVersion())));
+            Map<ManagerId, VersionedSet> remaining = new HashMap<>();
+            conflicts.forEach((id, owned) -> {
+                FieldSet fields = owned.fields().difference(allowed);
+                if (!fields.isEmpty()) {
+                    remaining.put(id, new VersionedSet(fields, owned.apiVersion()));
+                }
+            });
+            return remaining;
         }
 
         private ApplyResult toAppliedResult(
@@ -230,15 +230,12 @@ public final class ServerSideApply {
 
         private static ApplyResult toConflictResult(Map<ManagerId, VersionedSet> conflicts) {
             List<Conflict> all = new ArrayList<>();
-            conflicts.forEach((id, managerFields) ->
-                    managerFields.fields().paths().stream()
-                            .limit(SchemaValidator.MAX_PROBLEMS - all.size())
-                            .forEach(path ->
-                                    all.add(
-                                            new Conflict(
-                                                    id.name(),
-                                                    describeManager(id, managerFields),
-                                                    display(path)))));
+            conflicts.forEach((id, managerFields) -> {
+                String owner = describeManager(id, managerFields);
+                managerFields.fields().paths().stream()
+                        .limit(SchemaValidator.MAX_PROBLEMS - all.size())
+                        .forEach(path -> all.add(new Conflict(id.name(), owner, display(path))));
+            });
             return new ApplyResult.Conflicts(all);
         }
 

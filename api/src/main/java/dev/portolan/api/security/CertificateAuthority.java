@@ -93,15 +93,10 @@ public final class CertificateAuthority {
             JcaX509v3CertificateBuilder builder =
                     builder(subject, now.plus(CA_VALIDITY), now, subject, keyPair.getPublic());
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
-            builder.addExtension(
-                    Extension.keyUsage,
-                    true,
-                    new KeyUsage(
-                            KeyUsage.keyCertSign | KeyUsage.cRLSign | KeyUsage.digitalSignature));
-            builder.addExtension(
-                    Extension.subjectKeyIdentifier,
-                    false,
-                    new JcaX509ExtensionUtils().createSubjectKeyIdentifier(keyPair.getPublic()));
+            int usage = KeyUsage.keyCertSign | KeyUsage.cRLSign | KeyUsage.digitalSignature;
+            builder.addExtension(Extension.keyUsage, true, new KeyUsage(usage));
+            var keyId = new JcaX509ExtensionUtils().createSubjectKeyIdentifier(keyPair.getPublic());
+            builder.addExtension(Extension.subjectKeyIdentifier, false, keyId);
             return new CertificateAuthority(
                     sign(builder, keyPair.getPrivate()), keyPair.getPrivate(), clock);
         } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
@@ -173,11 +168,8 @@ public final class CertificateAuthority {
                 names.stream()
                         .map(CertificateAuthority::alternativeName)
                         .toArray(GeneralName[]::new);
-        return issue(
-                KeyType.EC,
-                subject,
-                new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth),
-                alternativeNames);
+        var purposes = new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth);
+        return issue(KeyType.EC, subject, purposes, alternativeNames);
     }
 
     /**
@@ -252,29 +244,18 @@ public final class CertificateAuthority {
             GeneralName... alternativeNames) {
         Instant now = clock.instant();
         try {
+            var issuer = X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
             JcaX509v3CertificateBuilder builder =
-                    builder(
-                            X500Name.getInstance(
-                                    certificate.getSubjectX500Principal().getEncoded()),
-                            now.plus(validity),
-                            now,
-                            subject,
-                            publicKey);
+                    builder(issuer, now.plus(validity), now, subject, publicKey);
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
-            builder.addExtension(
-                    Extension.keyUsage,
-                    true,
-                    new KeyUsage(KeyUsage.digitalSignature | KeyUsage.keyEncipherment));
+            int usage = KeyUsage.digitalSignature | KeyUsage.keyEncipherment;
+            builder.addExtension(Extension.keyUsage, true, new KeyUsage(usage));
             builder.addExtension(Extension.extendedKeyUsage, false, purposes);
-            builder.addExtension(
-                    Extension.authorityKeyIdentifier,
-                    false,
-                    new JcaX509ExtensionUtils().createAuthorityKeyIdentifier(certificate));
+            var keyId = new JcaX509ExtensionUtils().createAuthorityKeyIdentifier(certificate);
+            builder.addExtension(Extension.authorityKeyIdentifier, false, keyId);
             if (alternativeNames.length > 0) {
-                builder.addExtension(
-                        Extension.subjectAlternativeName,
-                        false,
-                        new GeneralNames(alternativeNames));
+                var names = new GeneralNames(alternativeNames);
+                builder.addExtension(Extension.subjectAlternativeName, false, names);
             }
             return Pem.encode(sign(builder, key));
         } catch (GeneralSecurityException | OperatorCreationException | CertIOException e) {

@@ -91,11 +91,8 @@ final class OidcKeyRefresher implements AutoCloseable {
 
     private void fetchKeys() throws InterruptedException {
         try {
-            Document discovery =
-                    Document.parse(
-                            get(
-                                    issuer.replaceFirst("/$", "")
-                                            + "/.well-known/openid-configuration"));
+            String url = issuer.replaceFirst("/$", "") + "/.well-known/openid-configuration";
+            Document discovery = Document.parse(get(url));
             if (!discovery.text("issuer").equals(issuer)) {
                 throw new IOException(
                         "the discovery document is for the issuer " + discovery.at("issuer"));

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /** Writes files that hold secrets, atomically and with owner-only permissions. */
@@ -37,17 +38,10 @@ public final class PrivateFiles {
             throw new CertificateAuthorityException(file + ": is not the name of a file");
         }
         try {
-            Files.createDirectories(
-                    parent,
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rwx------")));
+            Files.createDirectories(parent, mode("rwx------"));
             Path temporaryFile =
                     Files.createTempFile(
-                            parent,
-                            "." + file.getFileName(),
-                            ".new",
-                            PosixFilePermissions.asFileAttribute(
-                                    PosixFilePermissions.fromString("rw-------")));
+                            parent, "." + file.getFileName(), ".new", mode("rw-------"));
             Files.write(
                     temporaryFile, text.getBytes(StandardCharsets.UTF_8), StandardOpenOption.SYNC);
             if (replace) {
@@ -65,6 +59,10 @@ public final class PrivateFiles {
         } catch (IOException e) {
             throw new CertificateAuthorityException(file + ": cannot be written", e);
         }
+    }
+
+    private static FileAttribute<?> mode(String permissions) {
+        return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
     }
 
     /** Uses a hard link, because a rename cannot atomically refuse to replace its target. */

@@ -113,20 +113,18 @@ public final class RequestAuthenticator {
                     "the Authorization header must be \"Bearer TOKEN\"");
         }
         return tokens.find(token.get())
-                .<AuthenticationResult>map(identity ->
-                        new AuthenticationResult.Authenticated(identity.withAuthenticatedGroup()))
-                .or(() ->
-                        serviceAccounts
-                                .flatMap(issuer ->
-                                        issuer.verify(
-                                                token.get(),
-                                                List.of(ServiceAccountTokens.API_AUDIENCE)))
-                                .map(verified ->
-                                        new AuthenticationResult.Authenticated(
-                                                verified.identity())))
+                .map(UserIdentity::withAuthenticatedGroup)
+                .or(() -> serviceAccountOf(token.get()))
+                .<AuthenticationResult>map(AuthenticationResult.Authenticated::new)
                 .or(() -> oidc.flatMap(issuer -> issuer.authenticate(token.get())))
                 .orElseGet(
                         () -> new AuthenticationResult.Rejected("the bearer token is not known"));
+    }
+
+    private Optional<UserIdentity> serviceAccountOf(String token) {
+        return serviceAccounts
+                .flatMap(issuer -> issuer.verify(token, List.of(ServiceAccountTokens.API_AUDIENCE)))
+                .map(ServiceAccountTokens.Verified::identity);
     }
 
     private static Optional<String> bearerToken(String authorization) {

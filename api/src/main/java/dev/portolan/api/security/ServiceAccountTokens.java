@@ -107,21 +107,19 @@ public final class ServiceAccountTokens {
             Optional<StoredObject> boundTo,
             List<String> audiences,
             Instant expiry) {
+        Namespace namespace = account.key().namespace();
         ObjectNode claims =
                 Json.mapper()
                         .createObjectNode()
                         .put("iss", API_AUDIENCE)
                         .put(
                                 "sub",
-                                UserIdentity.serviceAccount(
-                                                account.key().namespace(), account.key().name())
-                                        .user())
+                                UserIdentity.serviceAccount(namespace, account.key().name()).user())
                         .put("iat", clock.instant().getEpochSecond())
                         .put("exp", expiry.getEpochSecond())
                         .put(REVISION_CLAIM, store.revision().value());
         claims.set("aud", Json.array(audiences));
-        ObjectNode objects =
-                claims.putObject(OBJECTS_CLAIM).put("namespace", account.key().namespace().name());
+        ObjectNode objects = claims.putObject(OBJECTS_CLAIM).put("namespace", namespace.name());
         Stream.concat(Stream.of(account), boundTo.stream())
                 .forEach(object ->
                         objects.putObject(claimOf(object.key().type()))
@@ -161,15 +159,12 @@ public final class ServiceAccountTokens {
                                 .filter(type -> objects.has(claimOf(type)))
                                 .allMatch(type ->
                                         exists(type, namespace, objects.path(claimOf(type))));
+        if (!valid) {
+            return Optional.empty();
+        }
         JsonNode account = objects.path(claimOf(ResourceType.SERVICE_ACCOUNTS));
-        return valid
-                ? Optional.of(
-                        new Verified(
-                                UserIdentity.serviceAccount(
-                                        namespace, account.path("name").asText()),
-                                account.path("uid").asText(),
-                                shared))
-                : Optional.empty();
+        var identity = UserIdentity.serviceAccount(namespace, account.path("name").asText());
+        return Optional.of(new Verified(identity, account.path("uid").asText(), shared));
     }
 
     /**
@@ -184,23 +179,20 @@ public final class ServiceAccountTokens {
                         .map(claims -> new Revision(claims.at(REVISION_CLAIM).asLong()))
                         .filter(revision -> revision.isAfter(store.revision()));
         needed.ifPresent(revision ->
-                Thread.ofVirtual()
-                        .name("token-catch-up")
-                        .start(() -> {
-                            try {
-                                store.get(
-                                        ResourceKey.of(ResourceType.NAMESPACES, "default"),
-                                        new ReadConsistency.NotOlderThan(revision));
-                            } catch (StoreException e) {
-                                LOG.debug(
-                                        "event=token-newer-than-store revision={} reason={}",
-                                        revision,
-                                        e.reason());
-                            } finally {
-                                resume.run();
-                            }
-                        }));
+                Thread.ofVirtual().name("token-catch-up").start(() -> catchUp(revision, resume)));
         return needed.isPresent();
+    }
+
+    private void catchUp(Revision revision, Runnable resume) {
+        try {
+            store.get(
+                    ResourceKey.of(ResourceType.NAMESPACES, "default"),
+                    new ReadConsistency.NotOlderThan(revision));
+        } catch (StoreException e) {
+            LOG.debug("event=token-newer-than-store revision={} reason={}", revision, e.reason());
+        } finally {
+            resume.run();
+        }
     }
 
     /**
@@ -233,9 +225,8 @@ public final class ServiceAccountTokens {
 
     private boolean exists(ResourceType type, Namespace namespace, JsonNode reference) {
         try {
-            return store.get(
-                            new ResourceKey(type, namespace, reference.path("name").asText()),
-                            ReadConsistency.LOCAL)
+            var key = new ResourceKey(type, namespace, reference.path("name").asText());
+            return store.get(key, ReadConsistency.LOCAL)
                     .map(StoredObject::content)
                     .filter(object ->
                             object.uid().equals(reference.path("uid").asText())

@@ -7,7 +7,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -20,49 +19,18 @@ final class AdmissionChecks {
                     Map.entry("nameOrSelector", AdmissionChecks::nameOrSelector),
                     Map.entry("webhookUrl", AdmissionChecks::webhookUrl),
                     Map.entry("expression", AdmissionChecks::expression),
-                    Map.entry(
-                            "celIdentifier",
-                            invalidIf(
-                                    name -> !name.text().matches("[_a-zA-Z][_a-zA-Z0-9]*"),
-                                    "must be a valid CEL identifier")),
-                    Map.entry(
-                            "singleLine",
-                            invalidIf(
-                                    text ->
-                                            text.text().isBlank()
-                                                    || text.text().strip().contains("\n"),
-                                    "must be one line that is not blank")),
-                    Map.entry(
-                            "deniesOrWarns",
-                            invalidIf(
-                                    actions -> texts(actions).containsAll(List.of("Deny", "Warn")),
-                                    "must not contain both Deny and Warn")),
-                    Map.entry(
-                            "threeSegments",
-                            invalidIf(
-                                    name -> name.text().chars().filter(c -> c == '.').count() < 2,
-                                    "should be a domain with at least three segments separated by"
-                                            + " dots")),
-                    Map.entry(
-                            "knownReviewVersion",
-                            invalidIf(
-                                    versions ->
-                                            Collections.disjoint(
-                                                    texts(versions), Set.of("v1", "v1beta1")),
-                                    "must include at least one of v1, v1beta1")),
+                    Map.entry("celIdentifier", AdmissionChecks::celIdentifier),
+                    Map.entry("singleLine", AdmissionChecks::singleLine),
+                    Map.entry("deniesOrWarns", AdmissionChecks::deniesOrWarns),
+                    Map.entry("threeSegments", AdmissionChecks::threeSegments),
+                    Map.entry("knownReviewVersion", AdmissionChecks::knownReviewVersion),
                     Map.entry("urlOrService", AdmissionChecks::urlOrService));
 
     private static final String WILDCARD = "*";
+    private static final List<String> OPERATIONS =
+            List.of(WILDCARD, "CONNECT", "CREATE", "DELETE", "UPDATE");
 
     private AdmissionChecks() {}
-
-    private static Rule invalidIf(Predicate<Field> isWrong, String requirement) {
-        return field -> {
-            if (isWrong.test(field)) {
-                field.invalid(requirement);
-            }
-        };
-    }
 
     private static Set<String> texts(Field list) {
         return list.items().stream().map(Field::text).collect(Collectors.toSet());
@@ -78,12 +46,7 @@ final class AdmissionChecks {
                 list.invalid("if '" + wildcard + "' is present, must not specify other " + name);
             }
         }
-        rule.get("operations")
-                .items()
-                .forEach(operation ->
-                        ValueRules.oneOfValues(
-                                operation,
-                                List.of(WILDCARD, "CONNECT", "CREATE", "DELETE", "UPDATE")));
+        rule.get("operations").items().forEach(item -> ValueRules.oneOfValues(item, OPERATIONS));
         Stream.of("apiVersions", "resources")
                 .flatMap(name -> rule.get(name).items().stream())
                 .filter(Field::isEmpty)
@@ -100,14 +63,13 @@ final class AdmissionChecks {
             String text = resource.text();
             int slash = text.indexOf('/');
             if (slash >= 0) {
-                Stream.of(text.substring(0, slash) + "/*", WILDCARD + text.substring(slash))
-                        .filter(earlier::contains)
-                        .forEach(wildcard ->
-                                resource.invalid(
-                                        "if '"
-                                                + wildcard
-                                                + "' is present, must not specify "
-                                                + text));
+                String anySubresource = text.substring(0, slash) + "/*";
+                for (String wildcard : List.of(anySubresource, WILDCARD + text.substring(slash))) {
+                    if (earlier.contains(wildcard)) {
+                        resource.invalid(
+                                "if '" + wildcard + "' is present, must not specify " + text);
+                    }
+                }
             } else if (!text.isEmpty()) {
                 endsWithPlainName = !text.equals(WILDCARD);
             }
@@ -125,6 +87,36 @@ final class AdmissionChecks {
         }
     }
 
+    private static void celIdentifier(Field name) {
+        if (!name.text().matches("[_a-zA-Z][_a-zA-Z0-9]*")) {
+            name.invalid("must be a valid CEL identifier");
+        }
+    }
+
+    private static void singleLine(Field text) {
+        if (text.text().isBlank() || text.text().strip().contains("\n")) {
+            text.invalid("must be one line that is not blank");
+        }
+    }
+
+    private static void deniesOrWarns(Field actions) {
+        if (texts(actions).containsAll(List.of("Deny", "Warn"))) {
+            actions.invalid("must not contain both Deny and Warn");
+        }
+    }
+
+    private static void threeSegments(Field name) {
+        if (name.text().chars().filter(c -> c == '.').count() < 2) {
+            name.invalid("should be a domain with at least three segments separated by" + " dots");
+        }
+    }
+
+    private static void knownReviewVersion(Field versions) {
+        if (Collections.disjoint(texts(versions), Set.of("v1", "v1beta1"))) {
+            versions.invalid("must include at least one of v1, v1beta1");
+        }
+    }
+
     private static void validatesOrAudits(Field spec) {
         List<Field> lists = List.of(spec.get("validations"), spec.get("auditAnnotations"));
         if (lists.stream().allMatch(Field::isEmpty)) {
@@ -136,11 +128,8 @@ final class AdmissionChecks {
 
     private static void nameOrSelector(Field reference) {
         if (reference.has("name") && reference.has("selector")) {
-            Stream.of("name", "selector")
-                    .forEach(name ->
-                            reference
-                                    .get(name)
-                                    .forbidden("name and selector are mutually exclusive"));
+            reference.forbidAll(
+                    List.of("name", "selector"), "name and selector are mutually exclusive");
         } else if (!reference.has("name") && !reference.has("selector")) {
             reference.required("one of name or selector must be specified");
         }

@@ -141,10 +141,9 @@ final class ConfigurationChecks {
         Field type = item.get("type");
         TextFormat.QUALIFIED_NAME.check(type);
         if (type.is("Pod")) {
-            Stream.of("default", "defaultRequest")
-                    .filter(item::has)
-                    .forEach(name ->
-                            item.get(name).forbidden("may not be specified when `type` is 'Pod'"));
+            item.forbidAll(
+                    List.of("default", "defaultRequest"),
+                    "may not be specified when `type` is 'Pod'");
         } else if (type.is("PersistentVolumeClaim")) {
             if (!item.get("min").has("storage") && !item.get("max").has("storage")) {
                 item.get("limits")

@@ -123,12 +123,8 @@ final class ContainerChecks {
                 request.at(requests)
                         .invalid("must be equal to " + name + " limit of " + limit.text());
             } else if (request.quantity().compareTo(limit.quantity()) > 0) {
-                request.at(requests)
-                        .invalid(
-                                "must be less than or equal to "
-                                        + name
-                                        + " limit of "
-                                        + limit.text());
+                String bound = name + " limit of " + limit.text();
+                request.at(requests).invalid("must be less than or equal to " + bound);
             }
         }
     }

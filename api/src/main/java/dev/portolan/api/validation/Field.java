@@ -182,6 +182,11 @@ final class Field {
         report("FieldValueForbidden", () -> "Forbidden", detail);
     }
 
+    /** Reports each of the named fields that this object has. */
+    void forbidAll(List<String> names, String detail) {
+        names.stream().filter(this::has).forEach(name -> get(name).forbidden(detail));
+    }
+
     void duplicate() {
         report("FieldValueDuplicate", () -> "Duplicate value: " + shown(), "");
     }
@@ -224,14 +229,13 @@ final class Field {
     private String shown() {
         if (value.isContainerNode()) {
             boolean isSmall =
-                    value.size() <= 8
-                            && value.valueStream()
-                                    .allMatch(child ->
-                                            child.size() <= 8
-                                                    && child.valueStream()
-                                                            .allMatch(JsonNode::isValueNode));
+                    value.size() <= 8 && value.valueStream().allMatch(Field::isSmallAndFlat);
             return isSmall ? value.toString() : value.isArray() ? "[...]" : "{...}";
         }
         return isPresent() ? value.toString() : "null";
+    }
+
+    private static boolean isSmallAndFlat(JsonNode node) {
+        return node.size() <= 8 && node.valueStream().allMatch(JsonNode::isValueNode);
     }
 }

@@ -25,6 +25,7 @@ final class PodChecks {
                     "sleepAction", PodChecks::sleepAction,
                     "podWarnings", PodWarnings::check);
 
+    private static final List<String> WINDOWS_SETTINGS = List.of("windowsOptions");
     private static final List<String> LINUX_POD_SETTINGS =
             List.of(
                     "appArmorProfile",
@@ -171,12 +172,8 @@ final class PodChecks {
                 if (!hostPort.isPresent()) {
                     continue;
                 }
-                String binding =
-                        port.get("protocol").text()
-                                + "/"
-                                + port.get("hostIP").text()
-                                + "/"
-                                + hostPort.text();
+                String protocol = port.get("protocol").text();
+                String binding = protocol + "/" + port.get("hostIP").text() + "/" + hostPort.text();
                 if (!taken.add(binding)) {
                     hostPort.withText(binding).duplicate();
                 }
@@ -198,14 +195,9 @@ final class PodChecks {
             if (container.get("restartPolicy").is("Always")) {
                 continue;
             }
-            Stream.of("lifecycle", "livenessProbe", "readinessProbe", "startupProbe")
-                    .filter(container::has)
-                    .forEach(name ->
-                            container
-                                    .get(name)
-                                    .forbidden(
-                                            "may not be set for init containers without"
-                                                    + " restartPolicy=Always"));
+            container.forbidAll(
+                    List.of("lifecycle", "livenessProbe", "readinessProbe", "startupProbe"),
+                    "may not be set for init containers without" + " restartPolicy=Always");
         }
     }
 
@@ -216,33 +208,27 @@ final class PodChecks {
                     .invalid("ShareProcessNamespace and HostPID cannot both be enabled");
         }
         if (spec.get("hostUsers").is("false")) {
-            Stream.of("hostNetwork", "hostPID", "hostIPC")
-                    .filter(spec::has)
-                    .forEach(name -> spec.get(name).forbidden("when `hostUsers` is false"));
+            spec.forbidAll(
+                    List.of("hostNetwork", "hostPID", "hostIPC"), "when `hostUsers` is false");
         }
     }
 
     private static void operatingSystem(Field spec) {
-        Field system = spec.get("os.name");
-        if (system.is("linux")) {
-            forbidSettings(spec, List.of("windowsOptions"), "linux");
-            containers(spec)
-                    .forEach(container ->
-                            forbidSettings(container, List.of("windowsOptions"), "linux"));
-        } else if (system.is("windows")) {
-            forbidSettings(spec, LINUX_POD_SETTINGS, "windows");
-            containers(spec)
-                    .forEach(container ->
-                            forbidSettings(container, LINUX_CONTAINER_SETTINGS, "windows"));
+        String system = spec.get("os.name").text();
+        if (system.equals("linux")) {
+            forbidSettings(spec, system, WINDOWS_SETTINGS, WINDOWS_SETTINGS);
+        } else if (system.equals("windows")) {
+            forbidSettings(spec, system, LINUX_POD_SETTINGS, LINUX_CONTAINER_SETTINGS);
         }
     }
 
-    private static void forbidSettings(Field owner, List<String> settings, String system) {
-        Field context = owner.get("securityContext");
-        settings.stream()
-                .filter(context::has)
-                .forEach(name ->
-                        context.get(name).forbidden("cannot be set for a " + system + " pod"));
+    private static void forbidSettings(
+            Field spec, String system, List<String> ofPod, List<String> ofContainers) {
+        String detail = "cannot be set for a " + system + " pod";
+        spec.get("securityContext").forbidAll(ofPod, detail);
+        for (Field container : containers(spec)) {
+            container.get("securityContext").forbidAll(ofContainers, detail);
+        }
     }
 
     private static void sleepAction(Field sleep) {

@@ -43,12 +43,8 @@ final class SchedulingChecks {
     private static void spreadConstraints(Field constraints) {
         Set<String> later = new HashSet<>();
         for (Field constraint : constraints.items().reversed()) {
-            String pair =
-                    "{"
-                            + constraint.get("topologyKey").text()
-                            + ", "
-                            + constraint.get("whenUnsatisfiable").text()
-                            + "}";
+            String key = constraint.get("topologyKey").text();
+            String pair = "{" + key + ", " + constraint.get("whenUnsatisfiable").text() + "}";
             if (!later.add(pair)) {
                 constraint.get("{topologyKey, whenUnsatisfiable}").withText(pair).duplicate();
             }

@@ -8,6 +8,8 @@ import java.util.regex.Pattern;
 
 /** The rules of the tables that take arguments, or that apply to values of any type. */
 final class ValueRules {
+    private static final String CONFLICT =
+            "may not be set together with the other fields of this object";
     private static final Pattern PERCENT = Pattern.compile("[0-9]{1,9}%");
 
     private ValueRules() {}
@@ -28,22 +30,15 @@ final class ValueRules {
 
     private static Rule ofPresentValue(String name, List<String> arguments) {
         String first = arguments.getFirst();
+        String choices = String.join(", ", arguments);
         return switch (name) {
-            case "forbidden" ->
-                    field ->
-                            field.forbidden(
-                                    "may not be set together with the other fields of this object");
-            case "invalid" ->
-                    field ->
-                            field.invalid(
-                                    "may not be set together with the other fields of this object");
+            case "forbidden" -> field -> field.forbidden(CONFLICT);
+            case "invalid" -> field -> field.invalid(CONFLICT);
             case "enum" -> field -> oneOfValues(field, arguments);
             case "among" ->
                     failIf(
                             field -> !arguments.contains(field.text()),
-                            field ->
-                                    field.invalid(
-                                            "must be one of " + String.join(", ", arguments)));
+                            field -> field.invalid("must be one of " + choices));
             case "min" -> {
                 long minimum = Long.parseLong(first);
                 yield field -> atLeast(field, minimum);
@@ -78,9 +73,7 @@ final class ValueRules {
             case "anyOf" ->
                     failIf(
                             object -> arguments.stream().noneMatch(object::has),
-                            object ->
-                                    object.required(
-                                            "must specify one of " + String.join(", ", arguments)));
+                            object -> object.required("must specify one of " + choices));
             default -> throw new IllegalArgumentException("unknown rule " + name);
         };
     }
@@ -172,11 +165,9 @@ final class ValueRules {
         List<String> present = alternatives.stream().filter(object::has).toList();
         if (present.isEmpty()) {
             object.required("must specify one of " + String.join(", ", alternatives));
+        } else if (present.size() > 1) {
+            List<String> others = present.subList(1, present.size());
+            object.forbidAll(others, "may not be set together with " + present.getFirst());
         }
-        present.stream()
-                .skip(1)
-                .forEach(name ->
-                        object.get(name)
-                                .forbidden("may not be set together with " + present.getFirst()));
     }
 }

@@ -108,19 +108,12 @@ final class ExpressionCheck {
             Function<T, Optional<AdmissionExpression>> expressionOf,
             List<StatusCause> causes) {
         for (int i = 0; i < items.size(); i++) {
-            String field = path.formatted(i);
-            expressionOf
-                    .apply(items.get(i))
-                    .ifPresent(expression ->
-                            expression
-                                    .problem()
-                                    .ifPresent(problem ->
-                                            causes.add(
-                                                    StatusCause.invalid(
-                                                            field,
-                                                            TextNode.valueOf(expression.text())
-                                                                    + ": "
-                                                                    + problem))));
+            Optional<AdmissionExpression> expression = expressionOf.apply(items.get(i));
+            Optional<String> problem = expression.flatMap(AdmissionExpression::problem);
+            if (problem.isPresent()) {
+                TextNode text = TextNode.valueOf(expression.orElseThrow().text());
+                causes.add(StatusCause.invalid(path.formatted(i), text + ": " + problem.get()));
+            }
         }
     }
 }

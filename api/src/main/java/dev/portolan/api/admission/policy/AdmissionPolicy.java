@@ -65,11 +65,9 @@ public record AdmissionPolicy(
         CelEnvironment authorizing = AdmissionExpression.withAuthorizer(base);
         List<Named> variables = new ArrayList<>();
         for (JsonNode variable : spec.path("variables")) {
-            variables.add(
-                    new Named(
-                            variable.path("name").asText(),
-                            AdmissionExpression.compile(
-                                    declare(authorizing, variables), variable.path("expression"))));
+            CelEnvironment scope = declare(authorizing, variables);
+            var expression = AdmissionExpression.compile(scope, variable.path("expression"));
+            variables.add(new Named(variable.path("name").asText(), expression));
         }
         CelEnvironment forRules = declare(authorizing, variables);
         CelEnvironment forMessages = declare(base, variables);
@@ -86,15 +84,14 @@ public record AdmissionPolicy(
                         .toList(),
                 spec.path("auditAnnotations")
                         .valueStream()
-                        .map(annotation ->
-                                new Named(
-                                        annotation.path("key").asText(),
-                                        AdmissionExpression.compile(
-                                                forRules,
-                                                annotation.path("valueExpression"),
-                                                "string",
-                                                "null_type")))
+                        .map(annotation -> auditAnnotation(annotation, forRules))
                         .toList());
+    }
+
+    private static Named auditAnnotation(JsonNode annotation, CelEnvironment environment) {
+        JsonNode text = annotation.path("valueExpression");
+        var value = AdmissionExpression.compile(environment, text, "string", "null_type");
+        return new Named(annotation.path("key").asText(), value);
     }
 
     private static CelEnvironment declare(CelEnvironment environment, List<Named> variables) {

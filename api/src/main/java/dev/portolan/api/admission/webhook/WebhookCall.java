@@ -68,13 +68,9 @@ final class WebhookCall implements AutoCloseable {
 
     private CompletableFuture<HttpResponse<byte[]>> send(byte[] review) {
         try {
+            URI url = URI.create(webhook.url() + "?timeout=" + webhook.timeout().toSeconds() + "s");
             HttpRequest request =
-                    HttpRequest.newBuilder(
-                                    URI.create(
-                                            webhook.url()
-                                                    + "?timeout="
-                                                    + webhook.timeout().toSeconds()
-                                                    + "s"))
+                    HttpRequest.newBuilder(url)
                             .timeout(webhook.timeout())
                             .header("Content-Type", "application/json")
                             .header("Accept", "application/json")

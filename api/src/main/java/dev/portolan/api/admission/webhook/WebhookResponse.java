@@ -109,15 +109,11 @@ record WebhookResponse(
         String explanation = message.isEmpty() ? reason : message;
         int code = status.path("code").asInt();
         JsonNode details = status.path("details");
+        String ending = explanation.isEmpty() ? " without explanation" : ": " + explanation;
         return new FailureStatus(
                         code < BAD_REQUEST || code > MAX_CODE ? BAD_REQUEST : code,
                         MessageText.abbreviate(reason),
-                        "admission webhook \""
-                                + webhook.name()
-                                + "\" denied the request"
-                                + (explanation.isEmpty()
-                                        ? " without explanation"
-                                        : ": " + explanation))
+                        "admission webhook \"" + webhook.name() + "\" denied the request" + ending)
                 .withSubject(
                         new FailureStatus.Subject(
                                 details.path("group").asText(""),

@@ -37,6 +37,19 @@ final class MetadataValidator {
     /** RBAC names only have to be valid path segments, so they may contain colons and capitals. */
     private static final String RBAC_GROUP = "rbac.authorization.k8s.io";
 
+    private static final String LABEL_KEY_RULE =
+            "a label's key must be at most 63 letters, digits, '-', '_' and '.', with an optional"
+                    + " domain prefix, as in example.com/tier";
+    private static final String LABEL_VALUE_RULE =
+            "a label's value is at most 63 letters, digits, '-', '_' and '.', and begins and ends"
+                    + " with a letter or digit";
+    private static final String DNS_LABEL_RULE =
+            "must be a DNS label: at most 63 lower-case letters, digits and '-', beginning and"
+                    + " ending with a letter or digit";
+    private static final String SUBDOMAIN_RULE =
+            "must be a DNS subdomain: at most 253 lower-case letters, digits, '-' and '.', each"
+                    + " part beginning and ending with a letter or digit";
+
     private MetadataValidator() {}
 
     /** Returns the errors in an object's metadata, up to {@link SchemaValidator#MAX_PROBLEMS}. */
@@ -52,24 +65,10 @@ final class MetadataValidator {
         checkStringMap("annotations", metadata.path("annotations"), causes);
         for (Map.Entry<String, JsonNode> label : metadata.path("labels").properties()) {
             if (!LabelSyntax.isKey(label.getKey())) {
-                causes.add(
-                        StatusCause.invalid(
-                                "metadata.labels",
-                                "\""
-                                        + label.getKey()
-                                        + "\": a label's key must be at most 63 letters, digits,"
-                                        + " '-', '_' and '.', with an optional domain prefix, as in"
-                                        + " example.com/tier"));
+                causes.add(invalid("metadata.labels", label.getKey(), LABEL_KEY_RULE));
             }
             if (label.getValue().isTextual() && !LabelSyntax.isValue(label.getValue().asText())) {
-                causes.add(
-                        StatusCause.invalid(
-                                "metadata.labels",
-                                "\""
-                                        + label.getValue().asText()
-                                        + "\": a label's value is at most 63 letters, digits, '-',"
-                                        + " '_' and '.', and begins and ends with a letter or"
-                                        + " digit"));
+                causes.add(invalid("metadata.labels", label.getValue().asText(), LABEL_VALUE_RULE));
             }
         }
         return causes.stream().limit(SchemaValidator.MAX_PROBLEMS).toList();
@@ -84,30 +83,14 @@ final class MetadataValidator {
                                 "must have at most " + MAX_RBAC_NAME_LENGTH + " characters"));
             }
             if (name.contains("/") || name.contains("%") || name.equals(".") || name.equals("..")) {
-                causes.add(
-                        StatusCause.invalid(
-                                "metadata.name", "\"" + name + "\": must not contain '/' or '%'"));
+                causes.add(invalid("metadata.name", name, "must not contain '/' or '%'"));
             }
         } else if (DNS_LABEL_NAMED_TYPES.contains(kind.type())) {
             if (name.length() > MAX_DNS_LABEL_LENGTH || !DNS_LABEL.matcher(name).matches()) {
-                causes.add(
-                        StatusCause.invalid(
-                                "metadata.name",
-                                "\""
-                                        + name
-                                        + "\": must be a DNS label: at most 63 lower-case letters,"
-                                        + " digits and '-', beginning and ending with a letter or"
-                                        + " digit"));
+                causes.add(invalid("metadata.name", name, DNS_LABEL_RULE));
             }
         } else if (name.length() > MAX_SUBDOMAIN_LENGTH || !DNS_SUBDOMAIN.matcher(name).matches()) {
-            causes.add(
-                    StatusCause.invalid(
-                            "metadata.name",
-                            "\""
-                                    + name
-                                    + "\": must be a DNS subdomain: at most 253 lower-case letters,"
-                                    + " digits, '-' and '.', each part beginning and ending with a"
-                                    + " letter or digit"));
+            causes.add(invalid("metadata.name", name, SUBDOMAIN_RULE));
         }
     }
 
@@ -132,5 +115,9 @@ final class MetadataValidator {
                             "metadata." + field,
                             "Too long: must have at most " + MAX_ANNOTATIONS_BYTES + " bytes"));
         }
+    }
+
+    private static StatusCause invalid(String field, String value, String rule) {
+        return StatusCause.invalid(field, "\"" + value + "\": " + rule);
     }
 }

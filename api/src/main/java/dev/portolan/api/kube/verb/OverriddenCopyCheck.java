@@ -32,17 +32,15 @@ final class OverriddenCopyCheck {
     Optional<String> defect(
             ResourceRequest write, ServedKind kind, Document template, Document copy) {
         ResourceRequest create = dryRunCreate(write, kind, copy);
-        return refusal(
-                        () -> {
-                            ObjectNode object =
-                                    AdmissionPipeline.decode(
-                                                    kind,
-                                                    withIdentity(template, copy),
-                                                    create.request())
-                                            .object();
-                            KindNormalizer.normalize(kind, object);
-                            var _ = AdmissionPipeline.validate(create, object, Optional.empty());
-                        })
+        Runnable validate =
+                () -> {
+                    var named = withIdentity(template, copy);
+                    ObjectNode object =
+                            AdmissionPipeline.decode(kind, named, create.request()).object();
+                    KindNormalizer.normalize(kind, object);
+                    var _ = AdmissionPipeline.validate(create, object, Optional.empty());
+                };
+        return refusal(validate)
                 .map(message ->
                         kind.kind().equals("Secret")
                                 ? "the result is not a valid Secret"

@@ -49,12 +49,8 @@ final class OverrideScope {
                                             PlacePermission.of(
                                                     rbac.ruleResolver(), author, namespace))
                                     .orElse(PlacePermission.EVERYWHERE);
-                    return readable(
-                                    objects
-                                            .list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE)
-                                            .stream(),
-                                    MemberCluster::read)
-                            .stream()
+                    var all = objects.list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE);
+                    return readable(all.stream(), MemberCluster::read).stream()
                             .filter(member ->
                                     permission.allows(member.name()) && mayUse(policy, member))
                             .toList();

@@ -113,27 +113,21 @@ final class MetricsHandler {
                     new ListPage(Revision.ZERO, items, Optional.empty(), OptionalLong.empty()),
                     warnings);
         }
-        return (items.isEmpty()
-                        ? ApiErrors.notFound(request.key()).status().toResponse()
-                        : ApiResponse.json(
-                                200,
-                                renderer.render(
-                                        ViewEntry.template(items.getFirst())
-                                                .named(request.name()))))
-                .withWarnings(warnings);
+        if (items.isEmpty()) {
+            return ApiErrors.notFound(request.key()).status().toResponse().withWarnings(warnings);
+        }
+        var item = ViewEntry.template(items.getFirst()).named(request.name());
+        return ApiResponse.json(200, renderer.render(item)).withWarnings(warnings);
     }
 
     private static List<StoredObject> join(
             ResourceType type, List<ViewEntry> subjects, Map<ClusterName, MemberUsage> usage) {
         Map<ResourceKey, Consumer<ObjectNode>> samples = new HashMap<>();
         usage.forEach((member, answer) -> {
-            answer.nodes()
-                    .forEach(node ->
-                            samples.put(
-                                    QualifiedNames.qualify(
-                                            ResourceKey.of(ResourceType.NODES, node.name()),
-                                            member),
-                                    root -> write(node, root)));
+            for (var node : answer.nodes()) {
+                ResourceKey key = ResourceKey.of(ResourceType.NODES, node.name());
+                samples.put(QualifiedNames.qualify(key, member), root -> write(node, root));
+            }
             answer.pods()
                     .forEach((key, pod) ->
                             samples.put(
@@ -151,12 +145,10 @@ final class MetricsHandler {
                         metadata.<ObjectNode>deepCopy()
                                 .retain("name", "namespace", "labels", "creationTimestamp"));
                 sample.accept(root.put("window", WINDOW));
+                var metricsKey = new ResourceKey(type, key.namespace(), key.name());
                 items.add(
                         new StoredObject(
-                                new ResourceKey(type, key.namespace(), key.name()),
-                                Revision.ZERO,
-                                Revision.ZERO,
-                                Document.wrap(root)));
+                                metricsKey, Revision.ZERO, Revision.ZERO, Document.wrap(root)));
             }
         }
         return items;

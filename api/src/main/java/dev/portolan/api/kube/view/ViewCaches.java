@@ -152,18 +152,17 @@ final class ViewCaches implements AutoCloseable {
                     running.entrySet().stream()
                             .filter(entry -> !entry.getValue().cache.isWatched())
                             .min(Comparator.comparing(entry -> entry.getValue().lastUsed))
-                            .orElseThrow(() ->
-                                    new ApiException(
-                                            new FailureStatus(
-                                                            429,
-                                                            "TooManyRequests",
-                                                            "this control node watches the members"
-                                                                + " in too many namespaces; watch"
-                                                                + " all namespaces at once, or try"
-                                                                + " again later")
-                                                    .withRetryAfter(10)))
+                            .orElseThrow(ViewCaches::tooManyCaches)
                             .getKey());
         }
+    }
+
+    private static ApiException tooManyCaches() {
+        String message =
+                "this control node watches the members in too many namespaces; watch all namespaces"
+                        + " at once, or try again later";
+        return new ApiException(
+                new FailureStatus(429, "TooManyRequests", message).withRetryAfter(10));
     }
 
     private Running start(Scope scope) {

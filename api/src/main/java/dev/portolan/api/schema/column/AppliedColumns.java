@@ -24,17 +24,14 @@ public final class AppliedColumns {
         for (JsonNode column : declared) {
             String type = column.path("type").asText();
             String path = column.path("jsonPath").asText();
+            String fallback = "Custom resource definition column (in JSONPath format): " + path;
             columns.add(
                     new PrinterColumn(
                             column.path("name").asText(),
                             type,
                             column.path("format").asText(),
                             column.path("priority").asInt(),
-                            column.path("description")
-                                    .asText(
-                                            "Custom resource definition column (in JSONPath"
-                                                    + " format): "
-                                                    + path),
+                            column.path("description").asText(fallback),
                             cells(path, type)));
         }
         if (declared.isEmpty()) {
