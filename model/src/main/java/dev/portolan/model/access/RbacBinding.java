@@ -51,13 +51,10 @@ public record RbacBinding(List<Subject> subjects, RoleRef roleRef) {
             return switch (kind) {
                 case "User" -> caller.user().equals(name);
                 case "Group" -> caller.groups().contains(name);
-                case "ServiceAccount" ->
-                        caller.user()
-                                .equals(
-                                        "system:serviceaccount:"
-                                                + namespace.orElse(bindingNamespace.name())
-                                                + ":"
-                                                + name);
+                case "ServiceAccount" -> {
+                    String home = namespace.orElse(bindingNamespace.name());
+                    yield caller.user().equals("system:serviceaccount:" + home + ":" + name);
+                }
                 default -> false;
             };
         }

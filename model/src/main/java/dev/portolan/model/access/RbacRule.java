@@ -52,24 +52,23 @@ public record RbacRule(
 
     /** Expands the rule into one request for each combination that it allows. */
     public Stream<AccessRequest> allowedRequests(Namespace namespace) {
-        List<String> names = resourceNames.isEmpty() ? List.of("") : resourceNames;
         return verbs.stream()
                 .flatMap(verb ->
                         Stream.concat(
                                 nonResourceUrls.stream()
                                         .map(path -> new AccessRequest.NonResource(verb, path)),
                                 apiGroups.stream()
-                                        .flatMap(group ->
-                                                resources.stream()
-                                                        .flatMap(resource ->
-                                                                names.stream()
-                                                                        .map(name ->
-                                                                                new AccessRequest
-                                                                                        .Resource(
-                                                                                        verb, group,
-                                                                                        resource,
-                                                                                        namespace,
-                                                                                        name))))));
+                                        .flatMap(group -> requestsIn(group, verb, namespace))));
+    }
+
+    private Stream<AccessRequest> requestsIn(String group, String verb, Namespace namespace) {
+        List<String> names = resourceNames.isEmpty() ? List.of("") : resourceNames;
+        return resources.stream()
+                .flatMap(resource ->
+                        names.stream()
+                                .map(name ->
+                                        new AccessRequest.Resource(
+                                                verb, group, resource, namespace, name)));
     }
 
     /** Returns true if the rule allows the request on at least one object, whatever its name. */

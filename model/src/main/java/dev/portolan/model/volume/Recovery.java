@@ -91,18 +91,7 @@ public record Recovery(
 
     /** Returns this move as a rollback of its old primary to a restore point of the given time. */
     public Recovery rolledBack(Instant pointTime) {
-        return new Recovery(
-                RecoveryOperation.Type.Restore,
-                from,
-                from,
-                epoch,
-                generation,
-                lostAfter.filter(pointTime::isAfter).or(() -> Optional.of(pointTime)),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                startTime,
-                durationSeconds);
+        return failedOver(pointTime).with().type(RecoveryOperation.Type.Restore).to(from).build();
     }
 
     /** Closes the loss interval, if it is open, because no earlier primary can write any more. */

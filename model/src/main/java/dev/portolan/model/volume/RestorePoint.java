@@ -100,20 +100,15 @@ public record RestorePoint(Generation generation, Instant time, Optional<Source>
                                 + " choose a time instead");
             }
             Map<String, RestorePoint> chosen = new TreeMap<>();
-            points.forEach((group, retained) ->
-                    chosen.put(
-                            group,
-                            retained.stream()
-                                    .filter(this::accepts)
-                                    .findFirst()
-                                    .orElseThrow(() ->
-                                            new IllegalArgumentException(
-                                                    "group "
-                                                            + group
-                                                            + " retains no "
-                                                            + describe()
-                                                            + "; `portolan dr restore --list` shows"
-                                                            + " the restore points"))));
+            points.forEach((group, retained) -> {
+                Optional<RestorePoint> point = retained.stream().filter(this::accepts).findFirst();
+                if (point.isEmpty()) {
+                    throw new IllegalArgumentException(
+                            "group %s retains no %s".formatted(group, describe())
+                                    + "; `portolan dr restore --list` shows the restore points");
+                }
+                chosen.put(group, point.get());
+            });
             return chosen;
         }
 

@@ -175,16 +175,12 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
 
         /** Returns this template with a member's storage class, and at least the given size. */
         public ClaimStorage adapted(String memberClass, Bytes minSize) {
-            return new ClaimStorage(
-                    claim,
-                    memberClass,
+            String newSize =
                     minSize.compareTo(Bytes.parse(size)) > 0
                             ? Long.toString(minSize.value())
-                            : size,
-                    accessModes,
-                    labels,
-                    volumeMode,
-                    source);
+                            : size;
+            return new ClaimStorage(
+                    claim, memberClass, newSize, accessModes, labels, volumeMode, source);
         }
 
         /** Returns the spec of a new PersistentVolumeClaim with this storage. */

@@ -71,11 +71,7 @@ enum InterpreterExpression {
                             throw new CelException("only spec.status can use the variable copies");
                         }
                         if (!List.of(resultType, "dyn").contains(program.resultTypeName())) {
-                            throw new CelException(
-                                    "must evaluate to "
-                                            + resultType
-                                            + ", not "
-                                            + program.resultTypeName());
+                            throw wrongType(program.resultTypeName());
                         }
                     });
         } catch (CelException e) {
@@ -94,11 +90,7 @@ enum InterpreterExpression {
                     JsonNode result =
                             compile(text).evaluateJson(variables, new CelBudget(MAX_UNITS));
                     if (!hasResultType(result)) {
-                        throw new CelException(
-                                "must evaluate to "
-                                        + resultType
-                                        + ", not "
-                                        + result.getNodeType().name().toLowerCase(Locale.ROOT));
+                        throw wrongType(result.getNodeType().name().toLowerCase(Locale.ROOT));
                     }
                     return result;
                 });
@@ -122,6 +114,10 @@ enum InterpreterExpression {
             case READY_REPLICAS -> result.isIntegralNumber();
             case HEALTHY -> result.isBoolean();
         };
+    }
+
+    private CelException wrongType(String actual) {
+        return new CelException("must evaluate to " + resultType + ", not " + actual);
     }
 
     private static CelProgram compile(String text) {

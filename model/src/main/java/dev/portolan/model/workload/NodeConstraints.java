@@ -45,12 +45,9 @@ public record NodeConstraints(
      */
     public static NodeConstraints of(JsonNode spec) {
         List<NodeRequirement> selector = new ArrayList<>();
-        spec.path("nodeSelector")
-                .properties()
-                .forEach(label ->
-                        selector.add(
-                                NodeRequirement.equalTo(
-                                        label.getKey(), label.getValue().asText(""))));
+        for (var label : spec.path("nodeSelector").properties()) {
+            selector.add(NodeRequirement.equalTo(label.getKey(), label.getValue().asText("")));
+        }
         String os = spec.path("os").path("name").asText("");
         if (!os.isEmpty()) {
             selector.add(NodeRequirement.equalTo("kubernetes.io/os", os));

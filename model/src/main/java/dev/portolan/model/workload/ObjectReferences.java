@@ -27,26 +27,19 @@ public final class ObjectReferences {
     /**
      * The fields that name objects of one type. Each {@code *} stands for all children of a node.
      */
-    private record ReferencePaths(ResourceType type, List<List<String>> paths) {
-        static ReferencePaths of(ResourceType type, String... paths) {
-            return new ReferencePaths(
-                    type, Stream.of(paths).map(path -> List.of(path.split("/", -1))).toList());
-        }
-    }
+    private record ReferencePaths(ResourceType type, List<List<String>> paths) {}
 
     /** The two leading wildcards cover containers, init containers and ephemeral containers. */
     private static final List<ReferencePaths> POD_REFERENCES =
             List.of(
-                    ReferencePaths.of(
-                            ResourceType.VOLUME_CLAIMS,
-                            "volumes/*/persistentVolumeClaim/claimName"),
-                    ReferencePaths.of(
+                    paths(ResourceType.VOLUME_CLAIMS, "volumes/*/persistentVolumeClaim/claimName"),
+                    paths(
                             ResourceType.CONFIG_MAPS,
                             "*/*/env/*/valueFrom/configMapKeyRef/name",
                             "*/*/envFrom/*/configMapRef/name",
                             "volumes/*/configMap/name",
                             "volumes/*/projected/sources/*/configMap/name"),
-                    ReferencePaths.of(
+                    paths(
                             ResourceType.SECRETS,
                             "*/*/env/*/valueFrom/secretKeyRef/name",
                             "*/*/envFrom/*/secretRef/name",
@@ -55,14 +48,12 @@ public final class ObjectReferences {
                             "volumes/*/*/secretRef/name",
                             "volumes/*/csi/nodePublishSecretRef/name",
                             "volumes/*/projected/sources/*/secret/name"),
-                    ReferencePaths.of(
-                            ResourceType.SERVICE_ACCOUNTS, "serviceAccountName", "serviceAccount"),
-                    ReferencePaths.of(
-                            new ResourceType("", "endpoints"), "volumes/*/glusterfs/endpoints"),
-                    ReferencePaths.of(
+                    paths(ResourceType.SERVICE_ACCOUNTS, "serviceAccountName", "serviceAccount"),
+                    paths(new ResourceType("", "endpoints"), "volumes/*/glusterfs/endpoints"),
+                    paths(
                             new ResourceType("resource.k8s.io", "resourceclaims"),
                             "resourceClaims/*/resourceClaimName"),
-                    ReferencePaths.of(
+                    paths(
                             new ResourceType("resource.k8s.io", "resourceclaimtemplates"),
                             "resourceClaims/*/resourceClaimTemplateName"));
 
@@ -70,15 +61,14 @@ public final class ObjectReferences {
             Map.of(
                     "ServiceAccount",
                             List.of(
-                                    ReferencePaths.of(
+                                    paths(
                                             ResourceType.SECRETS,
                                             "secrets/*/name",
                                             "imagePullSecrets/*/name")),
                     "Ingress",
                             List.of(
-                                    ReferencePaths.of(
-                                            ResourceType.SECRETS, "spec/tls/*/secretName"),
-                                    ReferencePaths.of(
+                                    paths(ResourceType.SECRETS, "spec/tls/*/secretName"),
+                                    paths(
                                             ResourceType.SERVICES,
                                             "spec/defaultBackend/service/name",
                                             "spec/rules/*/http/paths/*/backend/service/name")));
@@ -146,12 +136,10 @@ public final class ObjectReferences {
             List<ReferencePaths> table, JsonNode root, Namespace namespace) {
         SortedSet<ResourceKey> keys = new TreeSet<>();
         for (ReferencePaths references : table) {
+            Consumer<String> addKey =
+                    name -> keys.add(new ResourceKey(references.type(), namespace, name));
             for (List<String> path : references.paths()) {
-                walk(
-                        root,
-                        path,
-                        0,
-                        name -> keys.add(new ResourceKey(references.type(), namespace, name)));
+                walk(root, path, 0, addKey);
             }
         }
         return keys;
@@ -167,5 +155,10 @@ public final class ObjectReferences {
         } else if (node.has(path.get(depth))) {
             walk(node.get(path.get(depth)), path, depth + 1, names);
         }
+    }
+
+    private static ReferencePaths paths(ResourceType type, String... paths) {
+        return new ReferencePaths(
+                type, Stream.of(paths).map(path -> List.of(path.split("/", -1))).toList());
     }
 }

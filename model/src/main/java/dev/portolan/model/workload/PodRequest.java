@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Computes the effective resource requests of a pod spec, following Kubernetes' rules. */
@@ -82,14 +83,12 @@ public final class PodRequest {
                         .toList();
         SizeLimit.require("containers", containers.size(), MAX_CONTAINERS, "entries");
         Set<String> names = new HashSet<>();
-        spec.path("resources")
-                .forEach(resourceList -> resourceList.fieldNames().forEachRemaining(names::add));
-        spec.path("overhead").fieldNames().forEachRemaining(names::add);
-        containers.forEach(container ->
-                container
-                        .path("resources")
-                        .forEach(resourceList ->
-                                resourceList.fieldNames().forEachRemaining(names::add)));
+        Consumer<JsonNode> addNames = list -> list.fieldNames().forEachRemaining(names::add);
+        spec.path("resources").forEach(addNames);
+        addNames.accept(spec.path("overhead"));
+        for (JsonNode container : containers) {
+            container.path("resources").forEach(addNames);
+        }
         SizeLimit.require("resources", names.size(), MAX_RESOURCE_NAMES, "resource names");
     }
 

@@ -52,13 +52,9 @@ public record WorkloadInterpreter(
      * @param scale the kind's scale subresource, or a missing node
      */
     public static WorkloadInterpreter of(ResourceInterpreter source, JsonNode scale) {
+        String path = source.spec().replicasPath().orElse(scale.path("specReplicasPath").asText());
         return new WorkloadInterpreter(
-                source,
-                fields(
-                        source.spec()
-                                .replicasPath()
-                                .orElse(scale.path("specReplicasPath").asText())),
-                fields(scale.path("statusReplicasPath").asText()));
+                source, fields(path), fields(scale.path("statusReplicasPath").asText()));
     }
 
     private static List<String> fields(String path) {

@@ -30,13 +30,9 @@ public final class StartedJobFilter implements ClusterFilter {
 
     @Override
     public String explainRejection(SchedulingContext context, int cluster) {
+        String kind = context.request().workload().ref().kind();
         return startedOn(context)
-                .map(member ->
-                        "the "
-                                + context.request().workload().ref().kind()
-                                + " has started on "
-                                + member
-                                + " and finishes there")
+                .map(member -> "the " + kind + " has started on " + member + " and finishes there")
                 .orElse("");
     }
 

@@ -65,40 +65,31 @@ public final class StorageClassFilter implements ClusterFilter {
         MemberCluster member = context.member(cluster);
         for (VolumeRequirement volume : context.request().workload().volumes()) {
             Optional<MemberStorageClass> offer = member.storageClass(volume.storageClass());
+            String subject = "volume " + volume.claim();
+            if (offer.isEmpty() && volume.storageClass().isEmpty()) {
+                return subject
+                        + " names no storage class, and "
+                        + member.name()
+                        + " has no default";
+            }
             if (offer.isEmpty()) {
-                return volume.storageClass().isEmpty()
-                        ? "volume "
-                                + volume.claim()
-                                + " names no storage class, and "
-                                + member.name()
-                                + " has no default"
-                        : "volume "
-                                + volume.claim()
-                                + " needs storage class "
-                                + volume.storageClass()
-                                + "; "
-                                + member.name()
-                                + " maps "
-                                + member.spec().storageClasses()
-                                + " and offers "
-                                + member.status().storage().stream()
-                                        .map(MemberStorageClass::name)
-                                        .toList();
+                return subject
+                        + " needs storage class "
+                        + volume.storageClass()
+                        + "; "
+                        + describeClasses(member);
             }
             if (offer.get().free().compareTo(volume.size()) < 0) {
-                return "volume "
-                        + volume.claim()
-                        + " needs "
-                        + volume.size()
-                        + ", storage class "
-                        + offer.get().name()
-                        + " of "
-                        + member.name()
-                        + " has "
-                        + offer.get().free()
-                        + " free";
+                String need = subject + " needs " + volume.size();
+                String storage = "storage class " + offer.get().name() + " of " + member.name();
+                return need + ", " + storage + " has " + offer.get().free() + " free";
             }
         }
         return "";
+    }
+
+    private static String describeClasses(MemberCluster member) {
+        var offered = member.status().storage().stream().map(MemberStorageClass::name).toList();
+        return member.name() + " maps " + member.spec().storageClasses() + " and offers " + offered;
     }
 }

@@ -78,13 +78,11 @@ public final class WorkloadAffinityFilter implements ClusterFilter {
         }
         boolean allFollowThisWorkload =
                 locations.neighbours().stream().allMatch(RelatedWorkload::requiresColocation);
+        FilterResult result =
+                noMatch || allFollowThisWorkload ? FilterResult.KEEP_ONLY : FilterResult.EVICT;
         for (int c = 0; c < domainOf.length; c++) {
             if (!domains.get(domainOf[c])) {
-                results.reject(
-                        c,
-                        noMatch || allFollowThisWorkload
-                                ? FilterResult.KEEP_ONLY
-                                : FilterResult.EVICT);
+                results.reject(c, result);
             }
         }
     }

@@ -53,22 +53,17 @@ public final class WorkloadAntiAffinityFilter implements ClusterFilter {
                                 location
                                         + ", which violates the anti-affinity of "
                                         + context.request().policy().display());
-        return avoided.or(() ->
-                        repelling(context)
-                                .flatMap(locations ->
-                                        locations
-                                                .describeColocated(cluster)
-                                                .map(location ->
-                                                        location + describeReverseRule(locations))
-                                                .stream())
-                                .findFirst())
-                .orElse("");
+        Stream<String> repelled =
+                repelling(context)
+                        .flatMap(locations -> describeReverseRule(locations, cluster).stream());
+        return avoided.or(repelled::findFirst).orElse("");
     }
 
-    private static String describeReverseRule(NeighbourLocations locations) {
-        return ", and the anti-affinity of "
-                + locations.neighbours().getFirst().policy()
-                + " excludes this workload";
+    private static Optional<String> describeReverseRule(NeighbourLocations locations, int cluster) {
+        String rule = "the anti-affinity of " + locations.neighbours().getFirst().policy();
+        return locations
+                .describeColocated(cluster)
+                .map(location -> location + ", and " + rule + " excludes this workload");
     }
 
     /** Returns the locations of the matching workloads for each of this policy's terms. */

@@ -88,21 +88,18 @@ public record NeighbourLocations(
 
     /** Describes the first neighbour and its clusters, if there is one. */
     public Optional<String> describeFirst() {
-        return neighbours.stream()
-                .findFirst()
-                .map(relatedWorkload ->
-                        displayName(relatedWorkload.workload())
-                                + " runs on "
-                                + relatedWorkload.clusters().stream()
-                                        .limit(MAX_LISTED_CLUSTERS)
-                                        .map(ClusterName::value)
-                                        .collect(Collectors.joining(", "))
-                                + (relatedWorkload.clusters().size() > MAX_LISTED_CLUSTERS
-                                        ? " and "
-                                                + (relatedWorkload.clusters().size()
-                                                        - MAX_LISTED_CLUSTERS)
-                                                + " more"
-                                        : ""));
+        if (neighbours.isEmpty()) {
+            return Optional.empty();
+        }
+        RelatedWorkload first = neighbours.getFirst();
+        String listed =
+                first.clusters().stream()
+                        .limit(MAX_LISTED_CLUSTERS)
+                        .map(ClusterName::value)
+                        .collect(Collectors.joining(", "));
+        int unlisted = first.clusters().size() - MAX_LISTED_CLUSTERS;
+        String more = unlisted > 0 ? " and " + unlisted + " more" : "";
+        return Optional.of(displayName(first.workload()) + " runs on " + listed + more);
     }
 
     private String displayName(WorkloadRef workload) {

@@ -49,19 +49,12 @@ public final class ClusterSupply {
 
     static ClusterSupply of(FleetView view, List<WorkloadDemand> demands) {
         TreeSet<String> otherResources = new TreeSet<>();
-        demands.forEach(demand ->
-                otherResources.addAll(
-                        demand.request().workload().request().toResourceList().keySet()));
-        demands.forEach(demand ->
-                demand.demands()
-                        .overridden()
-                        .forEach(c ->
-                                otherResources.addAll(
-                                        demand.demands()
-                                                .on(c)
-                                                .request()
-                                                .toResourceList()
-                                                .keySet())));
+        for (WorkloadDemand demand : demands) {
+            otherResources.addAll(demand.request().workload().request().toResourceList().keySet());
+            for (int c : demand.demands().overridden()) {
+                otherResources.addAll(demand.demands().on(c).request().toResourceList().keySet());
+            }
+        }
         otherResources.removeAll(List.of("cpu", "memory"));
         List<String> resources = new ArrayList<>(List.of("cpu", "memory"));
         resources.addAll(otherResources);
@@ -75,15 +68,11 @@ public final class ClusterSupply {
         double weight = meanCapacityWeight(demands);
         for (int c = 0; c < clusterCount; c++) {
             MemberCluster.Status status = view.members().get(c).status();
+            ResourceVector own =
+                    reserved.getOrDefault(
+                            view.members().get(c).name().value(), ResourceVector.ZERO);
             ResourceVector reservedByOthers =
-                    view.reservedCapacity()
-                            .get(c)
-                            .total()
-                            .minus(
-                                    reserved.getOrDefault(
-                                            view.members().get(c).name().value(),
-                                            ResourceVector.ZERO))
-                            .max(ResourceVector.ZERO);
+                    view.reservedCapacity().get(c).total().minus(own).max(ResourceVector.ZERO);
             ResourceVector usable = status.allocatable().minus(freeOnTaintedNodes(status));
             allocatable[c] = amounts(resources, usable);
             offered[c] = amounts(resources, usable.minus(status.foreign()).minus(reservedByOthers));
@@ -122,19 +111,12 @@ public final class ClusterSupply {
 
     private static void addReservations(
             Placement placement, Map<String, ResourceVector> byCluster) {
-        placement
-                .spec()
-                .clusters()
-                .forEach(share ->
-                        byCluster.put(share.cluster().value(), placement.spec().reservedBy(share)));
-        placement
-                .status()
-                .clusters()
-                .forEach(clusterStatus ->
-                        byCluster.merge(
-                                clusterStatus.cluster().value(),
-                                clusterStatus.observed(),
-                                ResourceVector::max));
+        for (var share : placement.spec().clusters()) {
+            byCluster.put(share.cluster().value(), placement.spec().reservedBy(share));
+        }
+        for (Placement.ClusterStatus status : placement.status().clusters()) {
+            byCluster.merge(status.cluster().value(), status.observed(), ResourceVector::max);
+        }
     }
 
     private static double[] meanRequest(List<String> resources, List<WorkloadDemand> demands) {

@@ -42,7 +42,7 @@ public final class PlacementObjective {
                 requests.stream()
                         .filter(WorkloadDemand::isRebalanceable)
                         .map(request ->
-                                WorkloadDemand.of(
+                                new WorkloadDemand(
                                         profile, new SchedulingContext(fleet, view, request, now)))
                         .toList();
         return new PlacementObjective(demands, ClusterSupply.of(view, demands));

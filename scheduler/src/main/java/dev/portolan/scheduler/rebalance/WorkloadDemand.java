@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.policy.ReplicaRule;
+import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.rebalance.ObjectiveValue;
 import dev.portolan.scheduler.RuleViolationCounter;
 import dev.portolan.scheduler.SchedulerProfile;
@@ -41,25 +42,37 @@ public final class WorkloadDemand {
 
     private final boolean allOrNothing;
 
-    private WorkloadDemand(
-            PlacementRequest request,
-            MemberDemands demands,
-            int[] current,
-            int[] maxReplicas,
-            double[] costs,
-            double moveCost,
-            double capacityWeight,
-            RuleViolationCounter violationCounter,
-            boolean allOrNothing) {
-        this.request = request;
-        this.demands = demands;
-        this.current = current;
-        this.maxReplicas = maxReplicas;
-        this.costs = costs;
-        this.moveCost = moveCost;
-        this.capacityWeight = capacityWeight;
-        this.violationCounter = violationCounter;
-        this.allOrNothing = allOrNothing;
+    WorkloadDemand(SchedulerProfile profile, SchedulingContext context) {
+        List<ClusterFilter> filters =
+                profile.filters().stream()
+                        .filter(filter -> !(filter instanceof CapacityFilter))
+                        .toList();
+        FilterResults results = FilterResults.evaluate(context, filters);
+        current = IntStream.range(0, context.clusterCount()).map(context::replicasOn).toArray();
+        maxReplicas = new int[current.length];
+        BitSet allowed = new BitSet();
+        BitSet leaving = new BitSet();
+        for (int c = 0; c < maxReplicas.length; c++) {
+            FilterResult result = results.get(c);
+            boolean admits = result == FilterResult.ALLOW;
+            maxReplicas[c] =
+                    admits ? Math.max(current[c], podsOnEmptyNodes(context, c)) : current[c];
+            allowed.set(c, maxReplicas[c] > 0);
+            leaving.set(c, !result.keepsReplicas());
+        }
+        request = context.request();
+        demands = context.demands();
+        costs = costs(profile.scorers(), context);
+        moveCost = MAX_SCORE * new StabilityScorer().weight(request);
+        capacityWeight = new FreeCapacityScorer().weight(request);
+        violationCounter =
+                new RuleViolationCounter(
+                        context.fleet(),
+                        request.policy().spec(),
+                        allowed,
+                        leaving,
+                        (int) IntStream.of(current).filter(share -> share > 0).count());
+        allOrNothing = request.policy().spec().replicas().allOrNothing() && !context.isPlaced();
     }
 
     /**
@@ -72,43 +85,6 @@ public final class WorkloadDemand {
                 && rule.mode() == ReplicaRule.Mode.Divide
                 && !rule.division().usesWeights()
                 && (request.workload().overridden().isEmpty() || request.quotas().isEmpty());
-    }
-
-    static WorkloadDemand of(SchedulerProfile profile, SchedulingContext context) {
-        List<ClusterFilter> filters =
-                profile.filters().stream()
-                        .filter(filter -> !(filter instanceof CapacityFilter))
-                        .toList();
-        FilterResults results = FilterResults.evaluate(context, filters);
-        int[] current =
-                IntStream.range(0, context.clusterCount()).map(context::replicasOn).toArray();
-        int[] maxReplicas = new int[current.length];
-        BitSet allowed = new BitSet();
-        BitSet leaving = new BitSet();
-        for (int c = 0; c < maxReplicas.length; c++) {
-            FilterResult result = results.get(c);
-            boolean admits = result == FilterResult.ALLOW;
-            maxReplicas[c] =
-                    admits ? Math.max(current[c], podsOnEmptyNodes(context, c)) : current[c];
-            allowed.set(c, maxReplicas[c] > 0);
-            leaving.set(c, !result.keepsReplicas());
-        }
-        PlacementRequest request = context.request();
-        return new WorkloadDemand(
-                request,
-                context.demands(),
-                current,
-                maxReplicas,
-                costs(profile.scorers(), context),
-                MAX_SCORE * new StabilityScorer().weight(request),
-                new FreeCapacityScorer().weight(request),
-                new RuleViolationCounter(
-                        context.fleet(),
-                        request.policy().spec(),
-                        allowed,
-                        leaving,
-                        (int) IntStream.of(current).filter(share -> share > 0).count()),
-                request.policy().spec().replicas().allOrNothing() && !context.isPlaced());
     }
 
     /**
@@ -130,12 +106,11 @@ public final class WorkloadDemand {
                     context.fit().maxPodsOnExistingNodes(cluster),
                     context.request().workload().replicas());
         }
+        ResourceVector pod = context.demands().on(cluster).request();
         long fits =
                 eligible.stream()
-                        .mapToLong(shape ->
-                                (long) shape.count()
-                                        * shape.allocatable()
-                                                .fitCount(context.demands().on(cluster).request()))
+                        .mapToLong(
+                                shape -> (long) shape.count() * shape.allocatable().fitCount(pod))
                         .sum();
         return (int) Math.min(fits, context.request().workload().replicas());
     }

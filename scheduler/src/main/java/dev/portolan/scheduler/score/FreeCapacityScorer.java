@@ -37,13 +37,11 @@ public final class FreeCapacityScorer implements ClusterScorer {
     @Override
     public double weight(SchedulingContext context) {
         double weight = weight(context.request());
-        return weight == 0
-                ? 0
-                : weight
-                        * Math.clamp(
-                                (1 + context.fit().relativePodSize()) / 2,
-                                MIN_SIZE_FACTOR,
-                                MAX_SIZE_FACTOR);
+        if (weight == 0) {
+            return 0;
+        }
+        double sizeFactor = (1 + context.fit().relativePodSize()) / 2;
+        return weight * Math.clamp(sizeFactor, MIN_SIZE_FACTOR, MAX_SIZE_FACTOR);
     }
 
     @Override

@@ -172,13 +172,9 @@ public final class CommandProposer {
         boolean mayHaveCommitted = false;
         while (true) {
             try {
-                log.propose(
-                        bytes, Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime())));
-                return outcome(
-                        completion.get(
-                                Math.max(0, deadlineNanos - System.nanoTime()),
-                                TimeUnit.NANOSECONDS),
-                        mayHaveCommitted);
+                log.propose(bytes, Duration.ofNanos(remainingNanos(deadlineNanos)));
+                var completed = completion.get(remainingNanos(deadlineNanos), TimeUnit.NANOSECONDS);
+                return outcome(completed, mayHaveCommitted);
             } catch (StoreException e) {
                 if (completion.isDone()) {
                     return outcome(completion.join(), mayHaveCommitted);
@@ -210,6 +206,10 @@ public final class CommandProposer {
     private static Outcome outcome(
             StateMachineReplica.Completion completion, boolean mayHaveCommitted) {
         return new Outcome(completion.result(), completion.appliedLocally() && !mayHaveCommitted);
+    }
+
+    private static long remainingNanos(long deadlineNanos) {
+        return Math.max(0, deadlineNanos - System.nanoTime());
     }
 
     private static void sleepBeforeRetry(StoreException ambiguousFailure) {

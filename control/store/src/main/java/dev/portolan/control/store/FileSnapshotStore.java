@@ -177,11 +177,8 @@ public final class FileSnapshotStore implements StateSnapshotStore {
 
     private Optional<LogIndex> fetch(LogIndex minIndex, SnapshotDirectory files, NodeName node) {
         try {
-            return new SnapshotFetcher(files)
-                    .fetch(
-                            minIndex,
-                            new SnapshotClient(
-                                    node.value(), request -> peers.query(node, request)));
+            var source = new SnapshotClient(node.value(), request -> peers.query(node, request));
+            return new SnapshotFetcher(files).fetch(minIndex, source);
         } catch (SnapshotException | StoreException e) {
             LOG.warn(
                     "snapshot={} fetched=false from={} cause=\"{}\"",

@@ -14,6 +14,7 @@ import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
+import dev.portolan.model.workload.CustomKind;
 
 import java.util.HashMap;
 import java.util.List;
@@ -125,12 +126,7 @@ public final class QuotaEnforcer {
     private boolean isClusterScopedCustomObject(ResourceKey key) {
         return key.namespace().isNone()
                 && !key.type().group().equals(ResourceType.PORTOLAN_GROUP)
-                && states.get()
-                        .get(
-                                ResourceKey.of(
-                                        ResourceType.CUSTOM_RESOURCE_DEFINITIONS,
-                                        key.type().toString()))
-                        .isPresent();
+                && states.get().get(CustomKind.definitionKey(key.type())).isPresent();
     }
 
     private Amount charge(Write write) {

@@ -176,21 +176,20 @@ public final class StoreEventSink implements EventSink, AutoCloseable {
         Map<ResourceKey, Write> writes = new LinkedHashMap<>();
         bySubject.forEach((subject, occurrences) -> {
             ResourceKey key = subject.key();
-            writes.put(
-                    key,
-                    store.get(key, ReadConsistency.LOCAL)
-                            .<Write>map(existing ->
-                                    new Write.Update(
-                                            key,
-                                            existing.content()
-                                                    .edit(root ->
-                                                            incrementCount(root, occurrences)),
-                                            Optional.of(existing.revision())))
-                            .orElseGet(() -> Write.create(key, newEvent(key, occurrences))));
+            writes.put(key, writeOf(key, occurrences));
         });
         List<Write> transaction = new ArrayList<>(evictions(writes));
         transaction.addAll(writes.values());
         return store.write(transaction) instanceof WriteOutcome.Written;
+    }
+
+    private Write writeOf(ResourceKey key, List<Occurrence> occurrences) {
+        Optional<StoredObject> existing = store.get(key, ReadConsistency.LOCAL);
+        if (existing.isEmpty()) {
+            return Write.create(key, newEvent(key, occurrences));
+        }
+        Document counted = existing.get().content().edit(root -> incrementCount(root, occurrences));
+        return Write.update(key, counted, existing.get().revision());
     }
 
     private static void logLostEvent(Subject subject, String cause) {
@@ -241,12 +240,9 @@ public final class StoreEventSink implements EventSink, AutoCloseable {
         Occurrence first = occurrences.getFirst();
         Document content = first.involvedObject().content();
         ObjectNode root = ObjectSkeleton.of("v1", "Event", key);
+        byte[] identity = (key + "@" + first.time()).getBytes(StandardCharsets.UTF_8);
         root.withObjectProperty("metadata")
-                .put(
-                        "uid",
-                        UUID.nameUUIDFromBytes(
-                                        (key + "@" + first.time()).getBytes(StandardCharsets.UTF_8))
-                                .toString())
+                .put("uid", UUID.nameUUIDFromBytes(identity).toString())
                 .put("creationTimestamp", timestamp(first.time()));
         ObjectNode about =
                 root.putObject("involvedObject")

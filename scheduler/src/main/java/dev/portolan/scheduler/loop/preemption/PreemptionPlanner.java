@@ -109,13 +109,9 @@ public final class PreemptionPlanner {
         }
         Optional<Placement> nominee =
                 cache.placement(key)
+                        .filter(placement -> !placement.status().nominated().isEmpty())
                         .filter(placement ->
-                                !placement.status().nominated().isEmpty()
-                                        && now.isBefore(
-                                                placement
-                                                        .spec()
-                                                        .madeAt()
-                                                        .plus(NOMINATION_TIMEOUT)));
+                                now.isBefore(placement.spec().madeAt().plus(NOMINATION_TIMEOUT)));
         boolean nominationValid =
                 nominee.isPresent() && isNominationValid(key, preemptor, plan, nominee.get(), now);
         if (nominationValid) {
@@ -135,12 +131,8 @@ public final class PreemptionPlanner {
         if (minUnplaced >= plan.unplaced()) {
             return PreemptionResult.NONE;
         }
-        List<Victim> chosen =
-                reprieve(
-                        preemptor,
-                        shortestSufficientPrefix(preemptor, candidates, minUnplaced, now),
-                        minUnplaced,
-                        now);
+        List<Victim> sufficient = shortestSufficientPrefix(preemptor, candidates, minUnplaced, now);
+        List<Victim> chosen = reprieve(preemptor, sufficient, minUnplaced, now);
         return new PreemptionResult(nominated(planWithout(preemptor, chosen, now), plan), chosen);
     }
 

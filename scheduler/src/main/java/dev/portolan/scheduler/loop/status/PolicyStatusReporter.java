@@ -125,21 +125,18 @@ public final class PolicyStatusReporter {
     private static Optional<SchedulingEffect.WriteStatus> statusUpdate(
             StoredObject policy, int selectedCount, Optional<String> parseError, Instant now) {
         List<Condition> before = conditions(policy);
-        Condition accepted =
-                Condition.of(
-                        ACCEPTED,
-                        parseError.isEmpty(),
-                        parseError.isEmpty()
-                                ? (selectedCount == 0 ? "SelectsNothing" : "InForce")
-                                : "Invalid",
-                        parseError.orElse(
-                                selectedCount == 0
-                                        ? "no object matches, or other policies take precedence for"
-                                                + " all matching objects"
-                                        : "applies to "
-                                                + selectedCount
-                                                + (selectedCount == 1 ? " object" : " objects")),
-                        now);
+        String reason = "InForce";
+        String message =
+                "applies to " + selectedCount + (selectedCount == 1 ? " object" : " objects");
+        if (parseError.isPresent()) {
+            reason = "Invalid";
+            message = parseError.get();
+        } else if (selectedCount == 0) {
+            reason = "SelectsNothing";
+            message =
+                    "no object matches, or other policies take precedence for all matching objects";
+        }
+        Condition accepted = Condition.of(ACCEPTED, parseError.isEmpty(), reason, message, now);
         Document updated =
                 policy.content()
                         .edit(root -> {

@@ -160,17 +160,15 @@ public final class DecisionReplayer implements PlacementExplainer {
         for (Placement placement : placements) {
             ResourceKey key = placement.key();
             workloads.tryLoad(key);
-            workloads
-                    .template(key)
-                    .ifPresent(template ->
-                            matcher.match(template.content())
-                                    .flatMap(policy ->
-                                            workloads
-                                                    .get(key)
-                                                    .map(workload ->
-                                                            new SelectedWorkload(
-                                                                    template, workload, policy)))
-                                    .ifPresent(candidate -> selected.put(key, candidate)));
+            Optional<StoredObject> template = workloads.template(key);
+            var policy = template.map(StoredObject::content).flatMap(matcher::match);
+            if (template.isPresent() && policy.isPresent()) {
+                workloads
+                        .get(key)
+                        .map(workload ->
+                                new SelectedWorkload(template.get(), workload, policy.get()))
+                        .ifPresent(candidate -> selected.put(key, candidate));
+            }
         }
         return selected;
     }

@@ -152,13 +152,11 @@ public final class LoopSimulation {
             }
             case SchedulingEffect.Delete deletion ->
                     inputs(transact(Write.delete(deletion.key(), deletion.expectedRevision())));
-            case SchedulingEffect.WriteStatus status ->
-                    inputs(
-                            transact(
-                                    Write.update(
-                                            status.key(),
-                                            status.content(),
-                                            status.expectedRevision())));
+            case SchedulingEffect.WriteStatus status -> {
+                var update =
+                        Write.update(status.key(), status.content(), status.expectedRevision());
+                yield inputs(transact(update));
+            }
             case SchedulingEffect.CallPlugin call ->
                     List.of(
                             new SchedulingInput.PluginResponded(

@@ -232,17 +232,14 @@ public final class SimulatedWhatIf implements WhatIf {
     }
 
     private static StoredObject requireMember(ClusterName cluster, StoreState state) {
-        return state.get(MemberCluster.key(cluster))
-                .orElseThrow(() ->
-                        new IllegalArgumentException(
-                                "there is no member "
-                                        + cluster
-                                        + "; there are "
-                                        + state
-                                                .list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE)
-                                                .stream()
-                                                .map(object -> object.key().name())
-                                                .toList()));
+        Optional<StoredObject> member = state.get(MemberCluster.key(cluster));
+        if (member.isEmpty()) {
+            var members = state.list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE);
+            List<String> names = members.stream().map(object -> object.key().name()).toList();
+            throw new IllegalArgumentException(
+                    "there is no member " + cluster + "; there are " + names);
+        }
+        return member.get();
     }
 
     /**

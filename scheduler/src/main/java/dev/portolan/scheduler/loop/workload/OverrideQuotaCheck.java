@@ -174,18 +174,14 @@ final class OverrideQuotaCheck {
     }
 
     private Optional<Document> templateOf(Placement placement) {
-        return placement.spec().request().pods() == 0
-                ? Optional.empty()
-                : typesOf(placement.spec().workload().apiVersion())
-                        .flatMap(type ->
-                                get(
-                                        new ResourceKey(
-                                                type,
-                                                namespace,
-                                                placement.spec().workload().name()))
-                                        .stream())
-                        .filter(object -> object.kind().equals(placement.spec().workload().kind()))
-                        .findFirst();
+        if (placement.spec().request().pods() == 0) {
+            return Optional.empty();
+        }
+        Placement.Target target = placement.spec().workload();
+        return typesOf(target.apiVersion())
+                .flatMap(type -> get(new ResourceKey(type, namespace, target.name())).stream())
+                .filter(object -> object.kind().equals(target.kind()))
+                .findFirst();
     }
 
     private Optional<CustomKind> customKind(Document object) {

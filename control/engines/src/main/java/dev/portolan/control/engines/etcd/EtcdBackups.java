@@ -2,7 +2,6 @@ package dev.portolan.control.engines.etcd;
 
 import dev.portolan.control.store.backup.Backup;
 import dev.portolan.control.store.backup.BackupException;
-import dev.portolan.control.store.backup.BackupMetadata;
 import dev.portolan.control.store.log.LogIndex;
 import dev.portolan.control.store.state.FederationState;
 import dev.portolan.control.store.state.RestoredState;
@@ -35,17 +34,13 @@ public final class EtcdBackups {
         FederationState state = RestoredState.from(backup.state(), age);
         Instant now = backup.metadata().takenAt().plus(age);
         EtcdKeys keys = new EtcdKeys(options.prefix());
-        if (use(
+        String cluster = backup.metadata().cluster();
+        Optional<String> authority = Optional.of(federationId);
+        Optional<EtcdIdentity> created =
+                use(
                         options,
-                        etcd ->
-                                EtcdIdentity.create(
-                                        etcd,
-                                        keys,
-                                        backup.metadata().cluster(),
-                                        Optional.of(federationId),
-                                        state,
-                                        now))
-                .isEmpty()) {
+                        etcd -> EtcdIdentity.create(etcd, keys, cluster, authority, state, now));
+        if (created.isEmpty()) {
             throw new BackupException(
                     ("the etcd prefix %s is not empty: a restore starts a new control cluster."
                          + " Choose another prefix, or stop all nodes and run etcdctl del --prefix"
@@ -62,32 +57,19 @@ public final class EtcdBackups {
      */
     public static Backup read(EtcdOptions options, InstantSource clock) {
         EtcdKeys keys = new EtcdKeys(options.prefix());
-        return use(
-                options,
-                etcd -> {
-                    Instant takenAt = clock.instant();
-                    EtcdIdentity identity =
-                            EtcdIdentity.read(etcd, keys)
-                                    .orElseThrow(() ->
-                                            new BackupException(
-                                                    "the etcd prefix "
-                                                            + keys.prefix()
-                                                            + " holds no federation: check"
-                                                            + " control.etcd"));
-                    LoadedLog loaded = LoadedLog.read(etcd, keys);
-                    LogIndex index = new LogIndex(loaded.cursor().position().index());
-                    FederationState state = loaded.state();
-                    return new Backup(
-                            new BackupMetadata(
-                                    identity.cluster(),
-                                    takenAt,
-                                    true,
-                                    index,
-                                    index,
-                                    state.revision(),
-                                    state.size()),
-                            state);
-                });
+        return use(options, etcd -> read(etcd, keys, clock.instant()));
+    }
+
+    private static Backup read(EtcdConnection etcd, EtcdKeys keys, Instant takenAt) {
+        Optional<EtcdIdentity> identity = EtcdIdentity.read(etcd, keys);
+        if (identity.isEmpty()) {
+            throw new BackupException(
+                    "the etcd prefix %s holds no federation: check control.etcd"
+                            .formatted(keys.prefix()));
+        }
+        LoadedLog loaded = LoadedLog.read(etcd, keys);
+        LogIndex index = new LogIndex(loaded.cursor().position().index());
+        return Backup.complete(identity.get().cluster(), takenAt, index, loaded.state());
     }
 
     private static <T> T use(EtcdOptions options, Function<EtcdConnection, T> action) {

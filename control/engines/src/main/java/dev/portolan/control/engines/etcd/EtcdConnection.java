@@ -37,6 +37,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -167,17 +168,10 @@ final class EtcdConnection implements AutoCloseable {
 
     /** Discards the versions before a revision, of all keys in etcd. */
     void compact(long revision) {
+        Predicate<Throwable> isAlreadyCompacted =
+                error -> Status.fromThrowable(error).getCode() == Status.Code.OUT_OF_RANGE;
         call(
-                () ->
-                        client.getKVClient()
-                                .compact(revision)
-                                .exceptionallyCompose(error ->
-                                        Status.fromThrowable(error).getCode()
-                                                        == Status.Code
-                                                                .OUT_OF_RANGE // already compacted
-                                                ? CompletableFuture.completedFuture(null)
-                                                : CompletableFuture.failedFuture(error))
-                                .thenApply(_ -> true),
+                () -> tolerate(client.getKVClient().compact(revision), isAlreadyCompacted),
                 RANGE_TIMEOUT);
     }
 
@@ -223,21 +217,15 @@ final class EtcdConnection implements AutoCloseable {
                         .withPrevKV(true)
                         .withNoDelete(true)
                         .build();
+        String ended = "etcd at " + endpoint + " ended the watch";
         Watch.Listener listener =
                 Watch.listener(
                         response -> enqueue(response.getEvents()),
                         error -> fail(EtcdException.of(endpoint, error)),
-                        () ->
-                                fail(
-                                        EtcdException.unavailable(
-                                                "etcd at " + endpoint + " ended the watch")));
-        var _ =
-                call(
-                        () ->
-                                CompletableFuture.completedFuture(
-                                        client.getWatchClient()
-                                                .watch(bytes(prefix), option, listener)),
-                        timeout);
+                        () -> fail(EtcdException.unavailable(ended)));
+        Supplier<Watch.Watcher> start =
+                () -> client.getWatchClient().watch(bytes(prefix), option, listener);
+        var _ = call(() -> CompletableFuture.completedFuture(start.get()), timeout);
     }
 
     /** Returns the next watched writes, in whole transactions, or none if the wait ends first. */
@@ -306,16 +294,19 @@ final class EtcdConnection implements AutoCloseable {
 
     /** Returns false if etcd does not have the lease. */
     private boolean callOnLease(Supplier<CompletableFuture<?>> send) {
-        return call(
-                () ->
-                        send.get()
-                                .thenApply(_ -> true)
-                                .exceptionallyCompose(error ->
-                                        String.valueOf(error.getMessage())
-                                                        .contains("lease not found")
-                                                ? CompletableFuture.completedFuture(false)
-                                                : CompletableFuture.failedFuture(error)),
-                timeout);
+        Predicate<Throwable> isUnknownLease =
+                error -> String.valueOf(error.getMessage()).contains("lease not found");
+        return call(() -> tolerate(send.get(), isUnknownLease), timeout);
+    }
+
+    /** Completes with true after a success, and with false after an expected failure. */
+    private static CompletableFuture<Boolean> tolerate(
+            CompletableFuture<?> request, Predicate<Throwable> isExpected) {
+        return request.thenApply(_ -> true)
+                .exceptionallyCompose(error ->
+                        isExpected.test(error)
+                                ? CompletableFuture.completedFuture(false)
+                                : CompletableFuture.failedFuture(error));
     }
 
     private Duration writeTimeout() {

@@ -9,6 +9,7 @@ import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoreException.Reason;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -101,11 +102,9 @@ final class EtcdControlCluster implements ControlCluster {
             // The node that registered last is least likely to be the next of a rolling restart.
             Optional<EtcdValue> successor =
                     current.nodes().entrySet().stream()
+                            .filter(node -> target.map(node.getKey()::equals).orElse(true))
                             .filter(node ->
-                                    target.map(node.getKey()::equals)
-                                            .orElse(
-                                                    !current.leaderName()
-                                                            .equals(Optional.of(node.getKey()))))
+                                    !current.leaderName().equals(Optional.of(node.getKey())))
                             .map(Map.Entry::getValue)
                             .max(Comparator.comparingLong(EtcdValue::modRevision));
             if (successor.isEmpty()) {
@@ -156,16 +155,11 @@ final class EtcdControlCluster implements ControlCluster {
         Map<NodeName, NodeAddress> addresses =
                 new TreeMap<>(Maps.transformValues(leased.nodes(), LeasedKeys::addressIn));
         addresses.putIfAbsent(options.self().node(), options.self());
-        return new View(
-                leader.orElse(options.self().node()),
-                addresses.values().stream()
-                        .map(address ->
-                                new Node(
-                                        address,
-                                        leader.equals(Optional.of(address.node()))
-                                                ? Role.LEADER
-                                                : Role.VOTER,
-                                        Optional.empty()))
-                        .toList());
+        List<Node> nodes = new ArrayList<>();
+        for (NodeAddress address : addresses.values()) {
+            Role role = leader.equals(Optional.of(address.node())) ? Role.LEADER : Role.VOTER;
+            nodes.add(new Node(address, role, Optional.empty()));
+        }
+        return new View(leader.orElse(options.self().node()), List.copyOf(nodes));
     }
 }

@@ -91,22 +91,16 @@ record EtcdIdentity(int format, String cluster, String uid) {
      * restore records the CA; otherwise the first node does.
      */
     static void requireAuthority(EtcdConnection etcd, EtcdKeys keys, String fingerprint) {
-        if (!etcd.contains(keys.authority())) {
-            var _ =
-                    etcd.commit(
-                            new EtcdTransaction()
-                                    .ifAbsent(keys.authority())
-                                    .put(keys.authority(), fingerprint));
+        String key = keys.authority();
+        if (!etcd.contains(key)) {
+            var _ = etcd.commit(new EtcdTransaction().ifAbsent(key).put(key, fingerprint));
         }
-        if (!etcd.get(keys.authority())
-                .first()
-                .map(EtcdValue::text)
-                .equals(Optional.of(fingerprint))) {
+        if (!etcd.get(key).first().map(EtcdValue::text).equals(Optional.of(fingerprint))) {
             throw new IllegalStateException(
                     ("the etcd prefix %s belongs to a federation with another CA: give this node"
                          + " that federation's api.pki, or choose another control.etcd.prefix. If"
                          + " you have replaced the CA, run etcdctl del %s")
-                            .formatted(keys.prefix(), keys.authority()));
+                            .formatted(keys.prefix(), key));
         }
     }
 

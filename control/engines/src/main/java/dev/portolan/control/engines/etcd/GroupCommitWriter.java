@@ -166,10 +166,8 @@ final class GroupCommitWriter implements AutoCloseable {
             return;
         }
         try {
-            Optional<LogIndex> index =
-                    append(
-                            new StoredLog(etcd, keys),
-                            batch.stream().map(Proposal::command).toList());
+            List<ByteBuffer> commands = batch.stream().map(Proposal::command).toList();
+            Optional<LogIndex> index = append(new StoredLog(etcd, keys), commands);
             if (index.isPresent()) {
                 batch.forEach(proposal -> proposal.applied().complete(index.get()));
                 return;
@@ -208,11 +206,8 @@ final class GroupCommitWriter implements AutoCloseable {
      */
     private Optional<LogIndex> append(StoredLog log, EntryId id, EtcdEntry.Payload payload) {
         EtcdPosition position = session.position();
-        Optional<StoredLog.Head> head =
-                log.append(
-                        position,
-                        new EtcdEntry(id, clock.instant(), payload),
-                        new EtcdTransaction());
+        var entry = new EtcdEntry(id, clock.instant(), payload);
+        Optional<StoredLog.Head> head = log.append(position, entry, new EtcdTransaction());
         if (head.isPresent()) {
             commits.incrementAndGet();
             session.awaitApplied(log.etcd(), head.get().index(), APPLY_TIMEOUT);

@@ -30,14 +30,9 @@ final class KnownNodeKey {
         }
         if (!isOwn) {
             EtcdKeys keys = options.keys();
-            var _ =
-                    etcd.commit(
-                            new EtcdTransaction()
-                                    .ifPresent(keys.identity())
-                                    .put(
-                                            keys.known(options.self().node()),
-                                            LeasedKeys.format(options.self()),
-                                            lease.id()));
+            String key = keys.known(options.self().node());
+            var guarded = new EtcdTransaction().ifPresent(keys.identity());
+            var _ = etcd.commit(guarded.put(key, LeasedKeys.format(options.self()), lease.id()));
         }
     }
 

@@ -67,11 +67,8 @@ final class SnapshotLoop implements AutoCloseable {
     void request(Instant now) {
         EtcdPosition position = session.position();
         requestedIndex.set(position.index());
-        var entry =
-                new EtcdEntry(
-                        EntryId.random(position.segment() + 1),
-                        now,
-                        new EtcdEntry.Commands(List.of()));
+        EntryId id = EntryId.random(position.segment() + 1);
+        var entry = new EtcdEntry(id, now, new EtcdEntry.Commands(List.of()));
         try {
             var _ =
                     new StoredLog(session.connection(), keys)

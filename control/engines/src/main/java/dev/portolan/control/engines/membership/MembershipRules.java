@@ -150,15 +150,11 @@ public final class MembershipRules {
             return Optional.empty();
         }
         RaftMember onlyMember = all.getFirst();
-        return onlyMember.address().equals(configured)
-                ? Optional.empty()
-                : Optional.of(
-                        new RaftMembership(
-                                List.of(
-                                        new RaftMember(
-                                                configured,
-                                                onlyMember.isVoter(),
-                                                onlyMember.diskId()))));
+        if (onlyMember.address().equals(configured)) {
+            return Optional.empty();
+        }
+        var moved = new RaftMember(configured, onlyMember.isVoter(), onlyMember.diskId());
+        return Optional.of(new RaftMembership(List.of(moved)));
     }
 
     private static MembershipDecision<NodeName> checkTransferee(

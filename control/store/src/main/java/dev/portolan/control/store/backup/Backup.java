@@ -1,5 +1,6 @@
 package dev.portolan.control.store.backup;
 
+import dev.portolan.control.store.log.LogIndex;
 import dev.portolan.control.store.snapshot.SnapshotArchive;
 import dev.portolan.control.store.state.FederationState;
 import dev.portolan.control.store.state.RestoredState;
@@ -10,6 +11,7 @@ import dev.portolan.model.resource.ResourceType;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -31,6 +33,15 @@ public record Backup(BackupMetadata metadata, FederationState state) {
                             + " with "
                             + state.size());
         }
+    }
+
+    /** Returns a backup of a state that has every write acknowledged before {@code takenAt}. */
+    public static Backup complete(
+            String cluster, Instant takenAt, LogIndex index, FederationState state) {
+        var metadata =
+                new BackupMetadata(
+                        cluster, takenAt, true, index, index, state.revision(), state.size());
+        return new Backup(metadata, state);
     }
 
     /**

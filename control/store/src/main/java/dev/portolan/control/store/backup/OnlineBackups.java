@@ -6,7 +6,6 @@ import dev.portolan.model.control.BackupSource;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.function.Supplier;
 
@@ -38,11 +37,6 @@ public final class OnlineBackups implements BackupSource {
     @Override
     public void write(OutputStream target) throws IOException {
         LogIndex index = readIndex.get();
-        Instant takenAt = clock.instant();
-        FederationState snapshot = state.get();
-        BackupMetadata metadata =
-                new BackupMetadata(
-                        cluster, takenAt, true, index, index, snapshot.revision(), snapshot.size());
-        new Backup(metadata, snapshot).write(target);
+        Backup.complete(cluster, clock.instant(), index, state.get()).write(target);
     }
 }

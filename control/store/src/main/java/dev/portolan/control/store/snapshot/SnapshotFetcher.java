@@ -8,6 +8,8 @@ import dev.portolan.control.store.log.LogIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.Optional;
 
 /**
@@ -37,37 +39,39 @@ public final class SnapshotFetcher {
     }
 
     private void fetch(SnapshotManifest manifest, SnapshotSource source) {
-        files.write(
-                manifest.index(),
-                target -> {
-                    Hasher digest = Hashing.sha256().newHasher();
-                    for (int number = 0; number < manifest.chunks(); number++) {
-                        byte[] chunk = source.readChunk(manifest.index(), number);
-                        if (chunk.length != manifest.chunkLength(number)) {
-                            throw new SnapshotException(
-                                    "chunk "
-                                            + number
-                                            + " of the snapshot at index "
-                                            + manifest.index().value()
-                                            + " has "
-                                            + chunk.length
-                                            + " bytes, expected "
-                                            + manifest.chunkLength(number));
-                        }
-                        digest.putBytes(chunk);
-                        target.write(chunk);
-                    }
-                    if (!digest.hash().toString().equals(manifest.digest())) {
-                        throw new SnapshotException(
-                                "the fetched snapshot at index "
-                                        + manifest.index().value()
-                                        + " does not match the digest in its manifest");
-                    }
-                });
+        files.write(manifest.index(), target -> download(manifest, source, target));
         LOG.info(
                 "snapshot={} fetched=true chunks={} bytes={}",
                 manifest.index().value(),
                 manifest.chunks(),
                 manifest.bytes());
+    }
+
+    private static void download(
+            SnapshotManifest manifest, SnapshotSource source, OutputStream target)
+            throws IOException {
+        Hasher digest = Hashing.sha256().newHasher();
+        for (int number = 0; number < manifest.chunks(); number++) {
+            byte[] chunk = source.readChunk(manifest.index(), number);
+            if (chunk.length != manifest.chunkLength(number)) {
+                throw new SnapshotException(
+                        "chunk "
+                                + number
+                                + " of the snapshot at index "
+                                + manifest.index().value()
+                                + " has "
+                                + chunk.length
+                                + " bytes, expected "
+                                + manifest.chunkLength(number));
+            }
+            digest.putBytes(chunk);
+            target.write(chunk);
+        }
+        if (!digest.hash().toString().equals(manifest.digest())) {
+            throw new SnapshotException(
+                    "the fetched snapshot at index "
+                            + manifest.index().value()
+                            + " does not match the digest in its manifest");
+        }
     }
 }
