@@ -90,11 +90,8 @@ final class NodeRpcHandler {
         if (!caller.inAdministratorsGroup()) {
             throw new RpcException(
                     RpcException.Reason.FORBIDDEN,
-                    caller.user()
-                            + " may not "
-                            + verb
-                            + " the control cluster's nodes: that needs the group "
-                            + UserIdentity.ADMINISTRATORS);
+                    "%s may not %s the control cluster's nodes: that needs the group %s"
+                            .formatted(caller.user(), verb, UserIdentity.ADMINISTRATORS));
         }
     }
 

@@ -189,11 +189,8 @@ public final class KubernetesApi {
         }
         if (kind.namespaced() && !hasNamespace && !(isRead && path.isCollection())) {
             throw ApiErrors.badRequest(
-                    "the server needs the namespace of "
-                            + kind.type()
-                            + ": .../namespaces/NAMESPACE/"
-                            + kind.plural()
-                            + "/NAME");
+                    "the server needs the namespace of %s: .../namespaces/NAMESPACE/%s/NAME"
+                            .formatted(kind.type(), kind.plural()));
         }
         if (isRead && (path.legacyWatch() || request.flag("watch"))) {
             var watch =

@@ -9,15 +9,8 @@ public record NodeAddress(NodeName node, String host, int port) {
     public NodeAddress {
         if (host.isBlank() || port < 1 || port > MAX_PORT) {
             throw new IllegalArgumentException(
-                    "node "
-                            + node
-                            + " needs a host and a port from 1 to "
-                            + MAX_PORT
-                            + ", not \""
-                            + host
-                            + ":"
-                            + port
-                            + "\"");
+                    "node %s needs a host and a port from 1 to %s, not \"%s:%s\""
+                            .formatted(node, MAX_PORT, host, port));
         }
     }
 

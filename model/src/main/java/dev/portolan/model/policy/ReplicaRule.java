@@ -104,11 +104,8 @@ public record ReplicaRule(
         limits = List.copyOf(limits);
         if (minClusters < 0 || maxClusters < 0 || (maxClusters > 0 && minClusters > maxClusters)) {
             throw new IllegalArgumentException(
-                    "minClusters "
-                            + minClusters
-                            + " and maxClusters "
-                            + maxClusters
-                            + " contradict each other");
+                    "minClusters %s and maxClusters %s contradict each other"
+                            .formatted(minClusters, maxClusters));
         }
     }
 }

@@ -28,13 +28,8 @@ public record SpreadRule(String by, int minGroups, int maxGroups, int maxSkew) {
         }
         if (maxGroups > 0 && minGroups > maxGroups) {
             throw new IllegalArgumentException(
-                    "spread by "
-                            + by
-                            + ": minGroups "
-                            + minGroups
-                            + " and maxGroups "
-                            + maxGroups
-                            + " contradict each other");
+                    "spread by %s: minGroups %s and maxGroups %s contradict each other"
+                            .formatted(by, minGroups, maxGroups));
         }
     }
 

@@ -14,11 +14,8 @@ public record RebalanceBudget(int replicas, int waves) {
     public RebalanceBudget {
         if (replicas < 1 || waves < 1) {
             throw new IllegalArgumentException(
-                    "a budget of "
-                            + replicas
-                            + " replicas in "
-                            + waves
-                            + " waves allows no move; both must be 1 or more");
+                    "a budget of %s replicas in %s waves allows no move; both must be 1 or more"
+                            .formatted(replicas, waves));
         }
     }
 }

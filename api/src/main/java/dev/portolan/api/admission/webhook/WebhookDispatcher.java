@@ -141,11 +141,8 @@ public final class WebhookDispatcher {
             throw new ApiException(
                     504,
                     "Timeout",
-                    "Timeout: the mutating webhooks before \""
-                            + next.name()
-                            + "\" took more than "
-                            + MAX_MUTATION_TIME.toSeconds()
-                            + " s");
+                    "Timeout: the mutating webhooks before \"%s\" took more than %s s"
+                            .formatted(next.name(), MAX_MUTATION_TIME.toSeconds()));
         }
     }
 

@@ -74,11 +74,8 @@ final class MetadataRules {
             metadata.put("name", name);
         } else if (!name.isEmpty() && !bodyName.equals(name)) {
             throw ApiErrors.badRequest(
-                    "the name of the object ("
-                            + bodyName
-                            + ") does not match the name on the URL ("
-                            + name
-                            + ")");
+                    "the name of the object (%s) does not match the name on the URL (%s)"
+                            .formatted(bodyName, name));
         }
     }
 
@@ -97,15 +94,8 @@ final class MetadataRules {
     private static void requireEqual(String fieldName, String actual, String required) {
         if (!actual.isEmpty() && !actual.equals(required)) {
             throw ApiErrors.badRequest(
-                    "the "
-                            + fieldName
-                            + " in the data ("
-                            + actual
-                            + ") does not match the expected "
-                            + fieldName
-                            + " ("
-                            + required
-                            + ")");
+                    "the %s in the data (%s) does not match the expected %s (%s)"
+                            .formatted(fieldName, actual, fieldName, required));
         }
     }
 

@@ -96,11 +96,8 @@ public final class BackupRestorer {
         } catch (IOException | UncheckedIOException | IllegalStateException e) {
             cleanUpAfterFailure(tempDirectory, e);
             throw new BackupException(
-                    "cannot create "
-                            + directory
-                            + " ("
-                            + e.getMessage()
-                            + "): choose another location",
+                    "cannot create %s (%s): choose another location"
+                            .formatted(directory, e.getMessage()),
                     e);
         }
     }

@@ -89,12 +89,8 @@ final class HttpEndpointServer implements AutoCloseable {
             return new PageListener(endpoint.address(), executor);
         } catch (IOException e) {
             throw new IOException(
-                    "plugin/"
-                            + endpoint.plugin()
-                            + ": cannot listen on "
-                            + endpoint.address()
-                            + ": "
-                            + e,
+                    "plugin/%s: cannot listen on %s: %s"
+                            .formatted(endpoint.plugin(), endpoint.address(), e),
                     e);
         }
     }

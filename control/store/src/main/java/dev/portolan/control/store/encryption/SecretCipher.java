@@ -74,11 +74,8 @@ public final class SecretCipher {
             var _ = loaded.decrypt(existing.encrypt(empty, empty), empty);
         } catch (GeneralSecurityException e) {
             throw new EncryptionException(
-                    "key "
-                            + keyId
-                            + " in "
-                            + keyFileName()
-                            + " has changed; copy the file again from another node",
+                    "key %s in %s has changed; copy the file again from another node"
+                            .formatted(keyId, keyFileName()),
                     e);
         }
     }

@@ -18,12 +18,8 @@ public record SnapshotManifest(
                 || bytes < 0
                 || chunks != (bytes + chunkBytes - 1) / chunkBytes) {
             throw new IllegalArgumentException(
-                    "invalid manifest: "
-                            + chunks
-                            + " chunks of "
-                            + chunkBytes
-                            + " bytes for a total of "
-                            + bytes);
+                    "invalid manifest: %s chunks of %s bytes for a total of %s"
+                            .formatted(chunks, chunkBytes, bytes));
         }
     }
 
