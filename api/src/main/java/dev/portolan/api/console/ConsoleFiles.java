@@ -12,18 +12,12 @@ import java.util.Map;
 public final class ConsoleFiles {
     private static final Map<String, String> TYPES_BY_PATH =
             Map.of(
-                    "/",
-                    "text/html; charset=utf-8",
-                    "/console.js",
-                    "text/javascript; charset=utf-8",
-                    "/console.css",
-                    "text/css; charset=utf-8",
-                    "/console.woff2",
-                    "font/woff2",
-                    "/icon.svg",
-                    "image/svg+xml",
-                    "/licenses.txt",
-                    "text/plain; charset=utf-8");
+                    "/", "text/html; charset=utf-8",
+                    "/console.js", "text/javascript; charset=utf-8",
+                    "/console.css", "text/css; charset=utf-8",
+                    "/console.woff2", "font/woff2",
+                    "/icon.svg", "image/svg+xml",
+                    "/licenses.txt", "text/plain; charset=utf-8");
 
     private ConsoleFiles() {}
 

@@ -55,14 +55,10 @@ record AutoscalerMetrics(String value) {
         return equals(SPEC)
                 ? Map.of("object", "targetValue")
                 : Map.of(
-                        "object",
-                        "currentValue",
-                        "external",
-                        "currentValue",
-                        "resource",
-                        "currentAverageValue",
-                        "containerResource",
-                        "currentAverageValue");
+                        "object", "currentValue",
+                        "external", "currentValue",
+                        "resource", "currentAverageValue",
+                        "containerResource", "currentAverageValue");
     }
 
     private static String targetType(ObjectNode target) {

@@ -26,12 +26,9 @@ final class HealthChecks {
     private static final String QUORUM = "quorum";
     private static final Map<String, List<String>> CHECKS =
             Map.of(
-                    "/livez",
-                    List.of(PING, CONTROLLERS),
-                    "/healthz",
-                    List.of(PING, CONTROLLERS),
-                    "/readyz",
-                    List.of(PING, QUORUM));
+                    "/livez", List.of(PING, CONTROLLERS),
+                    "/healthz", List.of(PING, CONTROLLERS),
+                    "/readyz", List.of(PING, QUORUM));
     private static final ResourceKey PROBE_KEY = ResourceKey.of(ResourceType.NAMESPACES, "default");
 
     private final ResourceStore store;

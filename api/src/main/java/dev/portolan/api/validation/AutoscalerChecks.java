@@ -9,16 +9,11 @@ import java.util.regex.Pattern;
 final class AutoscalerChecks {
     static final Map<String, Rule> BY_NAME =
             Map.of(
-                    "replicaBounds",
-                    AutoscalerChecks::replicaBounds,
-                    "scaleTarget",
-                    AutoscalerChecks::scaleTarget,
-                    "metricSource",
-                    AutoscalerChecks::metricSource,
-                    "utilizationTarget",
-                    AutoscalerChecks::utilizationTarget,
-                    "priorityValue",
-                    AutoscalerChecks::priorityValue);
+                    "replicaBounds", AutoscalerChecks::replicaBounds,
+                    "scaleTarget", AutoscalerChecks::scaleTarget,
+                    "metricSource", AutoscalerChecks::metricSource,
+                    "utilizationTarget", AutoscalerChecks::utilizationTarget,
+                    "priorityValue", AutoscalerChecks::priorityValue);
 
     private static final List<String> METRIC_TYPES =
             List.of("ContainerResource", "External", "Object", "Pods", "Resource");

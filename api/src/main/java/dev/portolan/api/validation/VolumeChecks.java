@@ -13,24 +13,15 @@ import java.util.stream.Stream;
 final class VolumeChecks {
     static final Map<String, Rule> BY_NAME =
             Map.of(
-                    "sizeLimit",
-                    VolumeChecks::sizeLimit,
-                    "downwardFile",
-                    VolumeChecks::downwardFile,
-                    "projectedPaths",
-                    VolumeChecks::projectedPaths,
-                    "accessModes",
-                    VolumeChecks::accessModes,
-                    "dataSource",
-                    VolumeChecks::dataSource,
-                    "topologies",
-                    VolumeChecks::topologies,
-                    "claimSpec",
-                    VolumeChecks::claimSpec,
-                    "claimUpdate",
-                    VolumeChecks::claimUpdate,
-                    "persistentVolume",
-                    VolumeChecks::persistentVolume);
+                    "sizeLimit", VolumeChecks::sizeLimit,
+                    "downwardFile", VolumeChecks::downwardFile,
+                    "projectedPaths", VolumeChecks::projectedPaths,
+                    "accessModes", VolumeChecks::accessModes,
+                    "dataSource", VolumeChecks::dataSource,
+                    "topologies", VolumeChecks::topologies,
+                    "claimSpec", VolumeChecks::claimSpec,
+                    "claimUpdate", VolumeChecks::claimUpdate,
+                    "persistentVolume", VolumeChecks::persistentVolume);
 
     private static final List<String> ACCESS_MODES =
             List.of("ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod");

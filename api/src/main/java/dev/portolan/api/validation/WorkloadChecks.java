@@ -12,24 +12,15 @@ import java.util.Map;
 final class WorkloadChecks {
     static final Map<String, Rule> BY_NAME =
             Map.of(
-                    "selectsTemplate",
-                    WorkloadChecks::selectsTemplate,
-                    "daemonSelector",
-                    WorkloadChecks::daemonSelector,
-                    "controllerSelector",
-                    WorkloadChecks::controllerSelector,
-                    "runsForever",
-                    WorkloadChecks::runsForever,
-                    "progressDeadline",
-                    WorkloadChecks::progressDeadline,
-                    "deploymentRollout",
-                    WorkloadChecks::deploymentRollout,
-                    "daemonRollout",
-                    WorkloadChecks::daemonRollout,
-                    "claimNames",
-                    WorkloadChecks::claimNames,
-                    "statefulSetUpdate",
-                    WorkloadChecks::statefulSetUpdate);
+                    "selectsTemplate", WorkloadChecks::selectsTemplate,
+                    "daemonSelector", WorkloadChecks::daemonSelector,
+                    "controllerSelector", WorkloadChecks::controllerSelector,
+                    "runsForever", WorkloadChecks::runsForever,
+                    "progressDeadline", WorkloadChecks::progressDeadline,
+                    "deploymentRollout", WorkloadChecks::deploymentRollout,
+                    "daemonRollout", WorkloadChecks::daemonRollout,
+                    "claimNames", WorkloadChecks::claimNames,
+                    "statefulSetUpdate", WorkloadChecks::statefulSetUpdate);
 
     private static final List<String> FIXED_STATEFUL_SET_FIELDS =
             List.of("selector", "serviceName", "podManagementPolicy", "volumeClaimTemplates");

@@ -27,22 +27,14 @@ final class DeclaredTypes implements CelTypeProvider {
     private static final int MAX_RESULT_DEPTH = 16;
     private static final ImmutableBiMap<ValueType.Scalar, CelType> SCALARS =
             ImmutableBiMap.of(
-                    ValueType.Scalar.DYN,
-                    SimpleType.DYN,
-                    ValueType.Scalar.BOOL,
-                    SimpleType.BOOL,
-                    ValueType.Scalar.INT,
-                    SimpleType.INT,
-                    ValueType.Scalar.DOUBLE,
-                    SimpleType.DOUBLE,
-                    ValueType.Scalar.STRING,
-                    SimpleType.STRING,
-                    ValueType.Scalar.BYTES,
-                    SimpleType.BYTES,
-                    ValueType.Scalar.TIMESTAMP,
-                    SimpleType.TIMESTAMP,
-                    ValueType.Scalar.DURATION,
-                    SimpleType.DURATION);
+                    ValueType.Scalar.DYN, SimpleType.DYN,
+                    ValueType.Scalar.BOOL, SimpleType.BOOL,
+                    ValueType.Scalar.INT, SimpleType.INT,
+                    ValueType.Scalar.DOUBLE, SimpleType.DOUBLE,
+                    ValueType.Scalar.STRING, SimpleType.STRING,
+                    ValueType.Scalar.BYTES, SimpleType.BYTES,
+                    ValueType.Scalar.TIMESTAMP, SimpleType.TIMESTAMP,
+                    ValueType.Scalar.DURATION, SimpleType.DURATION);
 
     /** Keyed by identity, so that a large schema is never hashed. */
     private final IdentityHashMap<ValueType, CelType> objects = new IdentityHashMap<>();

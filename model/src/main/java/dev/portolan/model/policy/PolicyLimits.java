@@ -27,22 +27,14 @@ public final class PolicyLimits {
     private static final Map<String, Integer> MAX_ENTRIES =
             new TreeMap<>(
                     Map.of(
-                            "spread",
-                            5,
-                            "overrides",
-                            256,
-                            "plugins",
-                            8,
-                            "clusterGroups",
-                            32,
-                            "workloadAffinity.required",
-                            16,
-                            "workloadAffinity.preferred",
-                            16,
-                            "workloadAntiAffinity.required",
-                            16,
-                            "workloadAntiAffinity.preferred",
-                            16));
+                            "spread", 5,
+                            "overrides", 256,
+                            "plugins", 8,
+                            "clusterGroups", 32,
+                            "workloadAffinity.required", 16,
+                            "workloadAffinity.preferred", 16,
+                            "workloadAntiAffinity.required", 16,
+                            "workloadAntiAffinity.preferred", 16));
 
     private PolicyLimits() {}
 

@@ -73,16 +73,11 @@ final class AuthorizerFunctions {
                         rbac,
                         request.caller(),
                         Map.of(
-                                "group",
-                                request.kind().group(),
-                                "resource",
-                                request.kind().plural(),
-                                "subresource",
-                                request.subresource(),
-                                "namespace",
-                                request.namespace().name(),
-                                "name",
-                                request.key().name())));
+                                "group", request.kind().group(),
+                                "resource", request.kind().plural(),
+                                "subresource", request.subresource(),
+                                "namespace", request.namespace().name(),
+                                "name", request.key().name())));
     }
 
     private static void addSetter(

@@ -15,12 +15,9 @@ import java.util.Map;
 final class StreamOptions {
     private static final Map<String, String> KINDS =
             Map.of(
-                    "exec",
-                    "PodExecOptions",
-                    "attach",
-                    "PodAttachOptions",
-                    "portforward",
-                    "PodPortForwardOptions");
+                    "exec", "PodExecOptions",
+                    "attach", "PodAttachOptions",
+                    "portforward", "PodPortForwardOptions");
 
     private StreamOptions() {}
 

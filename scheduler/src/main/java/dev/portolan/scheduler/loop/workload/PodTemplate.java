@@ -19,20 +19,13 @@ public record PodTemplate(JsonNode metadata, JsonNode spec) {
     };
     private static final Map<String, String[]> PATH_BY_KIND =
             Map.of(
-                    "/Pod",
-                    new String[0],
-                    "apps/Deployment",
-                    TEMPLATE_PATH,
-                    "apps/StatefulSet",
-                    TEMPLATE_PATH,
-                    "apps/DaemonSet",
-                    TEMPLATE_PATH,
-                    "apps/ReplicaSet",
-                    TEMPLATE_PATH,
-                    "batch/Job",
-                    TEMPLATE_PATH,
-                    "batch/CronJob",
-                    CRON_JOB_TEMPLATE_PATH);
+                    "/Pod", new String[0],
+                    "apps/Deployment", TEMPLATE_PATH,
+                    "apps/StatefulSet", TEMPLATE_PATH,
+                    "apps/DaemonSet", TEMPLATE_PATH,
+                    "apps/ReplicaSet", TEMPLATE_PATH,
+                    "batch/Job", TEMPLATE_PATH,
+                    "batch/CronJob", CRON_JOB_TEMPLATE_PATH);
 
     /** Returns true if the object is of a built-in kind that has a pod template. */
     static boolean existsIn(Document object) {
