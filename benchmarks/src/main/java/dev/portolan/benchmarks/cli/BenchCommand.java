@@ -39,6 +39,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
@@ -92,6 +93,7 @@ public final class BenchCommand implements Callable<Integer> {
         // Servers that run in this process log to a file, so that the terminal shows only results.
         System.getProperties().putIfAbsent("portolan.log.to", "FILE");
         System.getProperties().putIfAbsent("portolan.log.file", "benchmarks/target/bench.log");
+        Locale.setDefault(Locale.ROOT); // Labels hold numbers, and identify rows across reports.
         System.exit(new CommandLine(new BenchCommand()).execute(arguments));
     }
 

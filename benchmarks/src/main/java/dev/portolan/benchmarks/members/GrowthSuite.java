@@ -38,7 +38,8 @@ import java.util.stream.IntStream;
  */
 public final class GrowthSuite implements BenchmarkSuite {
     static final int DEPLOYMENTS_PER_NAMESPACE = 100;
-    private static final int MEMBERS = 3; private static final int LOADING_CLIENTS = 4;
+    private static final int MEMBERS = 3;
+    private static final int LOADING_CLIENTS = 4;
     private static final int STATUS_CHANGES_PER_SECOND = 10;
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
@@ -79,7 +80,8 @@ public final class GrowthSuite implements BenchmarkSuite {
             var daemon = BenchmarkDaemon.await(launcher, launcher.startAlone(""));
             closer.register(daemon::close);
             List<BareMember> members = BareMember.startThree(launcher, closer);
-            federate(daemon, members);new Federation(daemon, members, launcher.adminToken(), quick).measure(rows);
+            federate(daemon, members);
+            new Federation(daemon, members, launcher.adminToken(), quick).measure(rows);
             rows.accept(
                     new EditorRate(Duration.ofSeconds(quick ? 1 : 3)).measure(daemon, launcher));
             new LeaderLoss(launcher, daemon, members).measure(collection(0) + "/web-0", rows);
@@ -97,11 +99,12 @@ public final class GrowthSuite implements BenchmarkSuite {
         }
     }
 
-    static void federate(BenchmarkDaemon daemon, List<BareMember> members) {members.forEach(member -> member.join(daemon));
-            daemon.create("/apis/portolan.dev/v1alpha1/clusterplacementpolicies", POLICY);
-            }
+    static void federate(BenchmarkDaemon daemon, List<BareMember> members) {
+        members.forEach(member -> member.join(daemon));
+        daemon.create("/apis/portolan.dev/v1alpha1/clusterplacementpolicies", POLICY);
+    }
 
-/** Creates a range of Deployments, and waits until each of their namespaces has arrived. */
+    /** Creates a range of Deployments, and waits until each of their namespaces has arrived. */
     static void load(BenchmarkDaemon daemon, int from, int to, IntPredicate hasArrived)
             throws Exception {
         List<Callable<Integer>> namespaces =
@@ -142,21 +145,18 @@ public final class GrowthSuite implements BenchmarkSuite {
     }
 
     static boolean isApplied(BenchmarkDaemon daemon, int namespace) {
-            String path =
-                    "/apis/portolan.dev/v1alpha1/namespaces/team-" + namespace + "/placements";
-            return daemon.api().list(path).stream()
-                            .map(Placement::read)
-                            .filter(placement ->
-                                    placement.spec().clusters().size() == MEMBERS)
-                            .flatMap(placement -> placement.status().conditions().stream())
-                            .filter(condition ->
-                                    condition.type().equals(Placement.APPLIED)
-                                            && condition.isTrue())
-                            .count()
-                    == DEPLOYMENTS_PER_NAMESPACE;
-        }
+        String path = "/apis/portolan.dev/v1alpha1/namespaces/team-" + namespace + "/placements";
+        return daemon.api().list(path).stream()
+                        .map(Placement::read)
+                        .filter(placement -> placement.spec().clusters().size() == MEMBERS)
+                        .flatMap(placement -> placement.status().conditions().stream())
+                        .filter(condition ->
+                                condition.type().equals(Placement.APPLIED) && condition.isTrue())
+                        .count()
+                == DEPLOYMENTS_PER_NAMESPACE;
+    }
 
-        static String collection(int namespace) {
+    static String collection(int namespace) {
         return "/apis/apps/v1/namespaces/team-" + namespace + "/deployments";
     }
 

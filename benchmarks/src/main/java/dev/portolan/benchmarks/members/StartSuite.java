@@ -26,6 +26,7 @@ import java.util.stream.IntStream;
  */
 public final class StartSuite implements BenchmarkSuite {
     private static final int WORKLOADS_PER_NAMESPACE = 100;
+    private static final int NAMESPACES_PER_STEP = 30;
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final Namespace DEFAULT = Namespace.of("default");
 
@@ -56,11 +57,7 @@ public final class StartSuite implements BenchmarkSuite {
                         "/apis/portolan.dev/v1alpha1/namespaces/default/placementpolicies",
                         POLICY.formatted("everywhere", "Duplicate"));
                 create(daemon, DEFAULT, "web-0");
-                IntStream.range(0, namespaces)
-                        .parallel()
-                        .forEach(number -> fill(daemon, Namespace.of("team-" + number)));
-                LostMemberSuite.awaitDeployments(
-                        members.all(), namespaces * WORKLOADS_PER_NAMESPACE + 1);
+                load(daemon, members, namespaces);
                 daemon.awaitIdle();
             }
             Files.delete(launcher.kubeconfig());
@@ -93,6 +90,17 @@ public final class StartSuite implements BenchmarkSuite {
                                 "ms",
                                 new ResultRow.Goal.AtMost(50)));
             }
+        }
+    }
+
+    /** Loads in steps, so that each can have a timeout that does not depend on the size. */
+    private static void load(BenchmarkDaemon daemon, SimulatedMembers members, int namespaces) {
+        for (int first = 0; first < namespaces; first += NAMESPACES_PER_STEP) {
+            int end = Math.min(first + NAMESPACES_PER_STEP, namespaces);
+            IntStream.range(first, end)
+                    .parallel()
+                    .forEach(number -> fill(daemon, Namespace.of("team-" + number)));
+            LostMemberSuite.awaitDeployments(members.all(), end * WORKLOADS_PER_NAMESPACE + 1);
         }
     }
 

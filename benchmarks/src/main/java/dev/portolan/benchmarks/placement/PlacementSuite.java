@@ -67,6 +67,7 @@ public final class PlacementSuite implements BenchmarkSuite {
                         .warmupTime(TimeValue.seconds(1))
                         .measurementIterations(quick ? 1 : 5)
                         .measurementTime(TimeValue.seconds(1))
+                        .shouldFailOnError(true)
                         .verbosity(VerboseMode.SILENT)
                         .build();
         Map<Integer, Statistics> byClusters = new HashMap<>();

@@ -41,7 +41,7 @@ final class MeasuringTenant {
             return String.format(
                     Locale.ROOT,
                     "%d samples; write p50 %.1f, p99 %.1f ms; placement p50 %.1f, p99 %.1f ms;"
-                        + " longest round %.0f ms",
+                            + " longest round %.0f ms",
                     samples,
                     writeP50Millis,
                     writeP99Millis,
