@@ -107,7 +107,7 @@ final class AdmissionChecks {
 
     private static void threeSegments(Field name) {
         if (name.text().chars().filter(c -> c == '.').count() < 2) {
-            name.invalid("should be a domain with at least three segments separated by" + " dots");
+            name.invalid("should be a domain with at least three segments separated by dots");
         }
     }
 

@@ -197,7 +197,7 @@ final class PodChecks {
             }
             container.forbidAll(
                     List.of("lifecycle", "livenessProbe", "readinessProbe", "startupProbe"),
-                    "may not be set for init containers without" + " restartPolicy=Always");
+                    "may not be set for init containers without restartPolicy=Always");
         }
     }
 
