@@ -144,7 +144,8 @@ final class HttpListener implements DnsListener {
                     servers.add(server);
                     return server.listen(shared);
                 };
-        await(vertx.deployVerticle(() -> listener, perCore), START_TIMEOUT);
+        // Vert.x requires a separate object for each instance.
+        await(vertx.deployVerticle(() -> listener::deploy, perCore), START_TIMEOUT);
     }
 
     /**
