@@ -127,8 +127,12 @@ final class GoPrinter {
             case Double number when "eEfFgG".indexOf(verb) >= 0 ->
                     precision < 0 && "gG".indexOf(verb) >= 0
                             ? GoValueFormat.format(number)
-                            : ("%." + (precision < 0 ? 6 : precision) + Character.toLowerCase(verb))
-                                    .formatted(number);
+                            : String.format(
+                                    Locale.ROOT,
+                                    "%."
+                                            + (precision < 0 ? 6 : precision)
+                                            + Character.toLowerCase(verb),
+                                    number);
             case Boolean bool when verb == 't' -> bool.toString();
             default -> badVerb(verb, value);
         };

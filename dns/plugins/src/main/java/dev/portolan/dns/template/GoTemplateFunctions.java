@@ -31,7 +31,7 @@ public final class GoTemplateFunctions {
                             entry("println", args -> GoPrinter.println(args.all())),
                             entry("printf", args -> GoPrinter.printf(args.all())),
                             entry("eq", GoTemplateFunctions::equalsAny),
-                            entry("ne", args -> !areEqual(args.get(0), args.get(1))),
+                            entry("ne", GoTemplateFunctions::differ),
                             entry("lt", args -> compare(args, order -> order < 0)),
                             entry("le", args -> compare(args, order -> order <= 0)),
                             entry("gt", args -> compare(args, order -> order > 0)),
@@ -163,11 +163,20 @@ public final class GoTemplateFunctions {
         return a.equals(b);
     }
 
-    private static Object compare(TemplateExecution.Arguments arguments, IntPredicate predicate) {
+    private static Object differ(TemplateExecution.Arguments arguments) {
+        requireTwo(arguments);
+        return !areEqual(arguments.get(0), arguments.get(1));
+    }
+
+    private static void requireTwo(TemplateExecution.Arguments arguments) {
         if (arguments.count() != 2) {
             throw new TemplateException(
                     "a comparison expects 2 arguments, got " + arguments.count());
         }
+    }
+
+    private static Object compare(TemplateExecution.Arguments arguments, IntPredicate predicate) {
+        requireTwo(arguments);
         Object left = arguments.get(0);
         Object right = arguments.get(1);
         if (left instanceof Long a && right instanceof Long b) {

@@ -100,6 +100,8 @@ class GoTemplateTest {
                 "{{ .Name.Part }}",
                 "{{ index .Match 3 }}",
                 "{{ lt 1 .Name }}",
+                "{{ ne 1 }}",
+                "{{ ne 1 2 3 }}",
                 "{{ .Name 1 }}"
             })
     void failsAtExecutionOnInvalidOperation(String template) {
