@@ -110,11 +110,10 @@ final class CelValues {
     private static boolean equalMaps(Map<?, ?> left, Map<?, ?> right, CelBudget budget, int depth) {
         for (Map.Entry<?, ?> entry : left.entrySet()) {
             Object other = lookUp(right, entry.getKey(), budget);
-            if (!equal(
-                    entry.getValue(),
-                    other == null ? NullValue.NULL_VALUE : other,
-                    budget,
-                    depth)) {
+            if (other == null && JsonValues.hasNullField(right, entry.getKey())) {
+                other = NullValue.NULL_VALUE;
+            }
+            if (other == null || !equal(entry.getValue(), other, budget, depth)) {
                 return false;
             }
         }

@@ -173,6 +173,13 @@ final class JsonValues {
         };
     }
 
+    /** Returns true for a field that is null, which an object lists but does not look up. */
+    static boolean hasNullField(Map<?, ?> map, Object key) {
+        return map instanceof JsonMap json
+                && key instanceof String name
+                && json.object.path(name).isNull();
+    }
+
     /** A JSON array as a CEL list. */
     static final class JsonList extends AbstractList<Object> implements RandomAccess {
         private static final ValueType.ListOf UNTYPED = new ValueType.ListOf(ValueType.DYN, true);
