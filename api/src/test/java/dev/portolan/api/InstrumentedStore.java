@@ -55,6 +55,7 @@ public final class InstrumentedStore implements ResourceStore, AutoCloseable {
         this.closer = closer;
     }
 
+    /** Returns the number of open watches, without the server's own watch of definitions. */
     public int openWatches() {
         return openWatches.get();
     }
@@ -136,6 +137,9 @@ public final class InstrumentedStore implements ResourceStore, AutoCloseable {
     public Subscription watch(
             List<ResourceType> types, Namespace namespace, Revision from, WatchListener listener) {
         Subscription subscription = delegate.watch(types, namespace, from, listener);
+        if (types.equals(List.of(ResourceType.CUSTOM_RESOURCE_DEFINITIONS))) {
+            return subscription;
+        }
         openWatches.incrementAndGet();
         return () -> {
             openWatches.decrementAndGet();
