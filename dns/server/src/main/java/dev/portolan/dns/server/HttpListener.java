@@ -5,7 +5,6 @@ import dev.portolan.dns.plugin.ListenerOptions;
 import dev.portolan.dns.tls.DnsTlsCredentials;
 import dev.portolan.dns.tls.ReloadingTlsConfig;
 
-import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -38,6 +37,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * An HTTP/1.1 and HTTP/2 listener for DNS over HTTPS or gRPC, with its own Vert.x instance. Serves
@@ -135,8 +135,8 @@ final class HttpListener implements DnsListener {
                         : SocketAddress.inetSocketAddress(bindAddress);
         var perCore =
                 new DeploymentOptions().setInstances(Runtime.getRuntime().availableProcessors());
-        Deployable listener =
-                _ -> {
+        Supplier<Future<HttpServer>> listener =
+                () -> {
                     HttpServer server =
                             vertx.createHttpServer(options)
                                     .connectionHandler(this::onConnect)
@@ -145,7 +145,7 @@ final class HttpListener implements DnsListener {
                     return server.listen(shared);
                 };
         // Vert.x requires a separate object for each instance.
-        await(vertx.deployVerticle(() -> listener::deploy, perCore), START_TIMEOUT);
+        await(vertx.deployVerticle(() -> _ -> listener.get(), perCore), START_TIMEOUT);
     }
 
     /**
