@@ -81,12 +81,12 @@ class ApiControllersIT {
         StoredObject held = api.store().get(key, ReadConsistency.LOCAL).orElseThrow();
         api.store()
                 .write(
-                        Write.update(
+                        new Write.Update(
                                 key,
                                 held.content()
                                         .edit(root ->
                                                 root.withObject("/metadata").remove("finalizers")),
-                                held.revision()));
+                                Optional.empty()));
 
         until(() -> assertThat(api.get(shop).code()).isEqualTo(404));
     }

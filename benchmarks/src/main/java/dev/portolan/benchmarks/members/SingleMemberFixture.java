@@ -130,7 +130,7 @@ final class SingleMemberFixture implements AutoCloseable {
     void leave() throws InterruptedException, TimeoutException {
         StoredObject object =
                 controlStore.get(MemberCluster.key(NAME), ReadConsistency.LOCAL).orElseThrow();
-        controlStore.write(Write.delete(object.key(), object.revision()));
+        controlStore.write(new Write.Delete(object.key(), Optional.empty()));
         long deadline = System.nanoTime() + LEAVE_TIMEOUT.toNanos();
         while (isConnected()) {
             if (System.nanoTime() > deadline) {
@@ -160,7 +160,7 @@ final class SingleMemberFixture implements AutoCloseable {
         store.write(
                 existing.isEmpty()
                         ? Write.create(key, object)
-                        : Write.update(key, object, existing.get().revision()));
+                        : new Write.Update(key, object, Optional.empty()));
     }
 
     @Override

@@ -106,7 +106,7 @@ final class ApiOnlyMember implements AutoCloseable {
         store.write(
                 existing.isEmpty()
                         ? Write.create(key, object)
-                        : Write.update(key, object, existing.get().revision()));
+                        : new Write.Update(key, object, Optional.empty()));
     }
 
     /**

@@ -25,6 +25,7 @@ import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Write;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.propagation.apply.MemberWriteObserver;
 import dev.portolan.propagation.runtime.MembersRuntime;
@@ -279,8 +280,7 @@ class MemberLoopsIT {
 
         StoredObject placement =
                 federation.get(placementKey(), ReadConsistency.LOCAL).orElseThrow();
-        federation.write(
-                dev.portolan.model.resource.Write.delete(placement.key(), placement.revision()));
+        federation.write(new Write.Delete(placement.key(), Optional.empty()));
         await().atMost(AWAIT_TIMEOUT)
                 .until(() -> fra.find(ResourceType.DEPLOYMENTS, "shop", "web").isEmpty());
         assertThat(fra.find(ResourceType.CONFIG_MAPS, "shop", "settings")).isPresent();

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 
 /**
  * Tests that a Service exported directly in the member {@code fra} is imported into the member
@@ -153,7 +154,7 @@ class MemberServiceExportIT {
                                                 + " exports the service")
                                 .contains("10.141.0.1", "\"ready\":true"));
 
-        federation.write(Write.delete(member("fra").key(), member("fra").revision()));
+        federation.write(new Write.Delete(member("fra").key(), Optional.empty()));
         await().atMost(AWAIT_TIMEOUT)
                 .until(() -> !existsInImporter(ResourceType.SERVICES, "portolan-import-web"));
         await().atMost(AWAIT_TIMEOUT)
