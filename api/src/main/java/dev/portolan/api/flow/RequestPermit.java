@@ -1,8 +1,11 @@
 package dev.portolan.api.flow;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.ReentrantLock;
@@ -27,6 +30,8 @@ public final class RequestPermit implements AutoCloseable {
     private final UserFlowAccount account;
     private final long maxWaitNanos;
     private final ExecutorService executor;
+
+    private volatile @Nullable Thread ownThread;
 
     // guarded by this
     private long allowanceNanos;
@@ -121,6 +126,22 @@ public final class RequestPermit implements AutoCloseable {
     }
 
     /**
+     * Starts to serve a request that will not become a stream. A user's only open request gets a
+     * platform thread at once, which saves {@link #execute} two of its four thread switches. Any
+     * other may have to queue, and so starts on {@code virtualThreads}.
+     */
+    public void start(Runnable request, Executor virtualThreads) {
+        if (account.kind != UserFlowAccount.Kind.AUTHENTICATED || account.requests.exceeds(1)) {
+            virtualThreads.execute(request);
+            return;
+        }
+        executor.execute(() -> {
+            ownThread = Thread.currentThread();
+            request.run();
+        });
+    }
+
+    /**
      * Waits for CPU budget and for a {@linkplain Contention seat}. Then runs the work and charges
      * its CPU time. Administrators skip both waits. Rethrows the work's exceptions.
      */
@@ -132,7 +153,9 @@ public final class RequestPermit implements AutoCloseable {
         account.takeSeat(deadlineNanos);
         try {
 
-            return join(executor.submit(() -> RequestCost.chargeCpuTime(this, work)));
+            return Thread.currentThread().equals(ownThread)
+                    ? RequestCost.chargeCpuTime(this, work)
+                    : join(executor.submit(() -> RequestCost.chargeCpuTime(this, work)));
         } finally {
             account.releaseSeat();
         }

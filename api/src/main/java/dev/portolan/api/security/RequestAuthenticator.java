@@ -128,9 +128,9 @@ public final class RequestAuthenticator {
     }
 
     private static Optional<String> bearerToken(String authorization) {
-        String[] parts = authorization.trim().split("\\s+", 2);
+        String[] parts = authorization.trim().split(" ", 2);
         return parts.length == 2 && parts[0].equalsIgnoreCase("Bearer")
-                ? Optional.of(parts[1])
+                ? Optional.of(parts[1].trim())
                 : Optional.empty();
     }
 

@@ -10,10 +10,12 @@ import org.junit.jupiter.api.Test;
 
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -61,6 +63,22 @@ class FlowControlTest {
 
         account.charge(SECOND_NANOS);
         assertThat(account.cpuDelayNanos(deadline)).isBetween(1L, 30 * SECOND_NANOS);
+    }
+
+    @Test
+    void onlyAUsersSingleOpenRequestStartsOnAPlatformThread() throws Exception {
+        List<Runnable> queued = new ArrayList<>();
+        try (RequestPermit first = flow.open(ALICE, "").orElseThrow()) {
+            var staysOnItsThread =
+                    new FutureTask<>(() ->
+                            first.execute(Thread::currentThread).equals(Thread.currentThread()));
+            first.start(staysOnItsThread, queued::add);
+            assertThat(queued).isEmpty();
+            assertThat(staysOnItsThread.get()).isTrue();
+
+            flow.open(ALICE, "").orElseThrow().start(() -> {}, queued::add);
+            assertThat(queued).hasSize(1);
+        }
     }
 
     @Test

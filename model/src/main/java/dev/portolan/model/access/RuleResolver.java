@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -19,7 +20,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Finds the RBAC rules that apply to a user. Keeps no state, and is as thread-safe as its source.
+ * Finds the RBAC rules that apply to a user. As thread-safe as its source.
  *
  * @see <a href="https://kubernetes.io/docs/reference/access-authn-authz/rbac/">Kubernetes RBAC</a>
  */
@@ -30,6 +31,15 @@ public final class RuleResolver {
     private final BiFunction<ResourceType, Namespace, List<Document>> lister;
     private final Function<ResourceKey, Optional<Document>> getter;
     private final BiConsumer<Document, DocumentException> onUnreadable;
+    private volatile Aggregations aggregations =
+            new Aggregations(List.of(), new ConcurrentHashMap<>());
+
+    /**
+     * The rules that have been aggregated from one version of the ClusterRoles. The default roles
+     * aggregate, so most requests need them.
+     */
+    private record Aggregations(
+            List<Document> clusterRoles, Map<RbacRole.AggregationRule, List<RbacRule>> rules) {}
 
     /**
      * Creates a resolver over stored roles and bindings.
@@ -102,6 +112,16 @@ public final class RuleResolver {
             return role.rules();
         }
         List<Document> clusterRoles = lister.apply(ResourceType.CLUSTER_ROLES, Namespace.NONE);
+        Aggregations known = aggregations;
+        if (!known.clusterRoles().equals(clusterRoles)) {
+            known = new Aggregations(List.copyOf(clusterRoles), new ConcurrentHashMap<>());
+            aggregations = known;
+        }
+        return known.rules()
+                .computeIfAbsent(role.aggregationRule().get(), _ -> aggregate(role, clusterRoles));
+    }
+
+    private static List<RbacRule> aggregate(RbacRole role, List<Document> clusterRoles) {
         List<Map<String, String>> labels = clusterRoles.stream().map(Document::labels).toList();
         List<RbacRole> found = new ArrayList<>(List.of(role));
         Set<String> seen = new HashSet<>();

@@ -15,6 +15,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -82,6 +84,16 @@ final class ApiExchange {
             request.pause();
         }
         return RequestBody.read(request, permit, mayHaveBody && !isUpgrade);
+    }
+
+    /** Runs {@link #serve} on another thread. */
+    void start(RequestBody body, Function<byte[], ApiResponse> handler, Executor virtualThreads) {
+        boolean mayStream = isUpgrade || request.method().equals(HttpMethod.GET);
+        if (mayStream) {
+            virtualThreads.execute(() -> serve(body, handler));
+        } else {
+            permit.start(() -> serve(body, handler), virtualThreads);
+        }
     }
 
     /**

@@ -108,7 +108,7 @@ public final class ApiHttpHandler implements AutoCloseable {
                         ? _ -> ApiErrors.unauthorized().status().toResponse()
                         : bytes -> callApi(request, caller, bytes, audit);
         try {
-            executor.execute(() -> exchange.serve(body, handler));
+            exchange.start(body, handler, executor);
         } catch (RejectedExecutionException closing) {
             permit.get().close();
             connection.abort();
