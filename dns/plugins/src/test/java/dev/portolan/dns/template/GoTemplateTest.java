@@ -8,6 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -114,5 +115,16 @@ class GoTemplateTest {
                 .contains("a");
         assertThat(GoTemplate.compile("{{ .Name }}", GoTemplateFunctions.BUILT_IN).constantOutput())
                 .isEmpty();
+    }
+
+    @Test
+    void formatsNumbersAlikeInEveryLocale() {
+        Locale before = Locale.getDefault(Locale.Category.FORMAT);
+        Locale.setDefault(Locale.Category.FORMAT, Locale.GERMANY);
+        try {
+            assertThat(execute("{{ printf \"%.2f\" 1.5 }}")).isEqualTo("1.50");
+        } finally {
+            Locale.setDefault(Locale.Category.FORMAT, before);
+        }
     }
 }
