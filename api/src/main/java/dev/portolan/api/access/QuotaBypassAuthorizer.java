@@ -1,12 +1,16 @@
 package dev.portolan.api.access;
 
+import dev.portolan.api.security.UserIdentity;
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.access.AccessRequest;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.policy.PlacementQuota;
 import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.policy.PropagationRule;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.workload.OrphanFinalizer;
 
 import java.util.Set;
 import java.util.TreeSet;
@@ -28,19 +32,20 @@ record QuotaBypassAuthorizer(
         if (added.isEmpty()) {
             return;
         }
-        for (Document quota :
-                objectLister.list(ResourceType.PLACEMENT_QUOTAS, write.key().namespace())) {
+        require(write.caller(), write.key(), added.iterator().next());
+    }
+
+    void require(UserIdentity caller, ResourceKey key, String control) {
+        for (Document quota : objectLister.list(ResourceType.PLACEMENT_QUOTAS, key.namespace())) {
             rbacAuthorizer.require(
-                    write.caller(),
+                    caller,
                     AccessRequest.Resource.of(
                                     PlacementQuota.BYPASS_VERB,
                                     ResourceType.PLACEMENT_QUOTAS,
-                                    write.key().namespace())
+                                    key.namespace())
                             .withName(quota.name()),
-                    write.key(),
-                    added.iterator().next()
-                            + " can keep pods running beyond the PlacementQuota "
-                            + quota.name());
+                    key,
+                    control + " can keep pods running beyond the PlacementQuota " + quota.name());
         }
     }
 
@@ -57,6 +62,9 @@ record QuotaBypassAuthorizer(
                 .filter(PropagationRule.OnDelete.Keep::equals)
                 .isPresent()) {
             controls.add("the annotation " + PropagationAnnotations.ON_DELETE);
+        }
+        if (ObjectFields.finalizers(object).contains(OrphanFinalizer.NAME)) {
+            controls.add("the finalizer " + OrphanFinalizer.NAME);
         }
         if (type.equals(ResourceType.PLACEMENT_POLICIES)) {
             PropagationRule rule = PropagationRule.read(object);

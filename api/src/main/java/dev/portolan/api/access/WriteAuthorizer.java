@@ -116,6 +116,16 @@ public final class WriteAuthorizer {
         checkDelete(caller, object.key(), object.content());
     }
 
+    /**
+     * Checks a deletion that leaves a workload's pods running in the members.
+     *
+     * @throws ApiException 403 naming the missing permission
+     */
+    public void authorizeOrphanedPods(UserIdentity caller, ResourceKey workload) {
+        new QuotaBypassAuthorizer(rbacAuthorizer, objectLister)
+                .require(caller, workload, "--cascade=orphan");
+    }
+
     private void checkDelete(UserIdentity caller, ResourceKey key, Document object) {
         checkSystemTypeAndNamespace(caller, key);
         if (PolicyAuthorizer.isPolicy(key.type())) {

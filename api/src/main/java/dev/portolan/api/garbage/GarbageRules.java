@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.OrphanFinalizer;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -51,7 +52,9 @@ public final class GarbageRules {
 
     private static GarbageAction finishDeletion(StoredObject owner, OwnerGraph graph) {
         OwnerState state = OwnerState.of(owner.content());
-        if (state == OwnerState.ORPHANING && !graph.hasDependent(owner, _ -> true)) {
+        if (state == OwnerState.ORPHANING
+                && !OrphanFinalizer.isPending(owner)
+                && !graph.hasDependent(owner, _ -> true)) {
             return new GarbageAction.RemoveFinalizer(OwnerState.ORPHAN_FINALIZER);
         }
         if (state == OwnerState.DELETING_DEPENDENTS

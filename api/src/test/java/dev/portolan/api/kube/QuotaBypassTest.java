@@ -5,6 +5,14 @@ import static dev.portolan.api.kube.TenantManifests.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.model.object.ObjectFields;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Write;
+import dev.portolan.model.workload.OrphanFinalizer;
+
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +27,7 @@ final class QuotaBypassTest {
     private static final String PODS = "/api/v1/namespaces/default/pods";
     private static final String SUSPEND = "{'spec':{'propagation':{'suspend':true}}}";
 
-    private final InProcessApiClient api = new InProcessApiClient().withDefaultRoles();
+    private final InProcessApiClient api = new InProcessApiClient(true).withDefaultRoles();
 
     @BeforeEach
     void createTenant() {
@@ -78,6 +86,35 @@ final class QuotaBypassTest {
                 POLICY,
                 "{'spec':{'propagation':{'drift':{'ignore':['/metadata/labels/a']}}}}");
         api.expect(200, "edda", "PATCH", POLICY, SUSPEND.replace("true", "false"));
+    }
+
+    @Test
+    void orphaningPlacedPodsNeedsTheVerbBypass() {
+        String jobs = "/apis/batch/v1/namespaces/default/jobs";
+        String orphan = "{'propagationPolicy':'Orphan'}";
+        api.expect(
+                201,
+                "edda",
+                "POST",
+                jobs,
+                "{'metadata':{'name':'j'},'spec':{'template':{'spec':{'restartPolicy':'Never','containers':[{'name':'c','image':'i'}]}}}}");
+        var placement = new ResourceKey(ResourceType.PLACEMENTS, Namespace.of("default"), "j-job");
+        var _ = api.store().write(Write.create(placement, Document.empty()));
+
+        assertThat(api.expect(403, "edda", "DELETE", jobs + "/j", orphan).text("message"))
+                .contains("--cascade=orphan", "PlacementQuota team");
+        api.expect(
+                403,
+                "edda",
+                "PATCH",
+                jobs + "/j",
+                "{'metadata':{'finalizers':['portolan.dev/orphan-pods']}}");
+        assertThat(
+                        ObjectFields.finalizers(
+                                api.expect(200, "root", "DELETE", jobs + "/j", orphan).json()))
+                .containsExactly("orphan", OrphanFinalizer.NAME);
+        api.expect(200, "edda", "DELETE", jobs + "/j", "{'propagationPolicy':'Background'}");
+        assertThat(api.get(jobs + "/j").code()).isEqualTo(404);
     }
 
     @Test

@@ -10,6 +10,7 @@ metadata: {name: "portolan:member"}
 rules:
   # Inventory and status
   - {apiGroups: [""], resources: [nodes, pods, events], verbs: [get, list, watch]}
+  - {apiGroups: [apps], resources: [controllerrevisions], verbs: [list, watch]}
   - {apiGroups: [storage.k8s.io], resources: [storageclasses, csistoragecapacities], verbs: [get, list, watch]}
   - {apiGroups: [apiextensions.k8s.io], resources: [customresourcedefinitions], verbs: [get, list, watch]}
   # Propagation

@@ -172,8 +172,11 @@ public final class MemberApi {
     }
 
     MemberException refused(String action, Response response) {
-        return MemberException.refused(
+        return new MemberException(
                 member,
+                response.code() == 422
+                        ? MemberException.Reason.INVALID
+                        : MemberException.Reason.REFUSED,
                 action + ": " + RemediationHints.withHint(response.code(), response.message()));
     }
 

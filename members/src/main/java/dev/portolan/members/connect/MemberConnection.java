@@ -167,18 +167,24 @@ public final class MemberConnection implements AutoCloseable {
         if (createsNamespace) {
             ensureNamespace(object.namespace());
         }
+        // The cache has no managedFields.
+        boolean needsFieldManagers =
+                cached.filter(found ->
+                                !new StaleFields(object, found).isEmpty()
+                                        || !Placeholders.filledPaths(object, found).isEmpty())
+                        .isPresent();
         MemberApi.Response response = new MemberApi.Response(409, Document.empty());
         for (int attempt = 0; attempt < MAX_CONFLICT_ATTEMPTS; attempt++) {
-            Optional<Document> existing = attempt == 0 ? cached : read(path, action);
+            Optional<Document> existing =
+                    attempt == 0 && !needsFieldManagers ? cached : read(path, action);
             existing.filter(found -> ManagedMetadata.haveSameFederation(found, object))
                     .ifPresent(found -> requireNoNewerTerm(found, term, action));
             existing.ifPresent(found -> requireAllowed(found, guard));
-            Document body =
-                    existing.map(found -> guard.retainMemberFields(object, found)).orElse(object);
-            boolean force = existing.map(guard::mayForce).orElse(true);
             response =
-                    ServerSideApplyRequests.send(
-                            api, path, withFencing(body, existing, term), force);
+                    existing.isPresent()
+                            ? applyOver(path, object, existing.get(), term, guard)
+                            : ServerSideApplyRequests.send(
+                                    api, path, withFencing(object, existing, term), true);
             if (response.isSuccess()) {
                 return object.has("status")
                         ? applyStatusSubresource(path, object, response.body(), action)
@@ -193,6 +199,25 @@ public final class MemberConnection implements AutoCloseable {
             }
         }
         throw api.refused(action, response);
+    }
+
+    private MemberApi.Response applyOver(
+            String path, Document object, Document existing, Term term, WriteGuard guard) {
+        Document body = guard.retainMemberFields(object, existing);
+        Document live = existing;
+        if (existing.has("metadata", "managedFields")) {
+            var stale = new StaleFields(body, existing);
+            if (!stale.isEmpty()) {
+                MemberApi.Response takenOver = sendPatch(path, stale.takeOver(), existing);
+                if (!takenOver.isSuccess()) {
+                    return takenOver;
+                }
+                live = takenOver.body();
+            }
+            body = Placeholders.omitFilled(body, live);
+        }
+        return ServerSideApplyRequests.send(
+                api, path, withFencing(body, Optional.of(live), term), guard.mayForce(existing));
     }
 
     /**
@@ -244,7 +269,24 @@ public final class MemberConnection implements AutoCloseable {
      * @see dev.portolan.model.cluster.MemberPort#delete
      */
     public void delete(ResourceKey key, Term term, WriteGuard guard) {
-        var _ = change(key, "delete", term, guard, this::sendDelete);
+        var _ =
+                change(
+                        key,
+                        "delete",
+                        term,
+                        guard,
+                        (path, live) -> sendDelete(path, live, "Background"));
+    }
+
+    /** Deletes an object like {@link #delete}, but leaves the objects that it owns. */
+    public void deleteAndOrphan(ResourceKey key, Term term, WriteGuard guard) {
+        var _ =
+                change(
+                        key,
+                        "delete",
+                        term,
+                        guard,
+                        (path, live) -> sendDelete(path, live, "Orphan"));
     }
 
     /**
@@ -353,8 +395,8 @@ public final class MemberConnection implements AutoCloseable {
         });
     }
 
-    private MemberApi.Response sendDelete(String path, Document existing) {
-        var options = Json.object("v1", "DeleteOptions").put("propagationPolicy", "Background");
+    private MemberApi.Response sendDelete(String path, Document existing, String policy) {
+        var options = Json.object("v1", "DeleteOptions").put("propagationPolicy", policy);
         options.withObject("/preconditions")
                 .put("uid", existing.uid())
                 .put("resourceVersion", existing.text("metadata", "resourceVersion"));

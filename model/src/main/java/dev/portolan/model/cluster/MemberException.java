@@ -7,6 +7,8 @@ public final class MemberException extends RuntimeException {
         UNREACHABLE,
         /** The member's API server refused the object; the message says why. */
         REFUSED,
+        /** The member's API server found the object or its change invalid (HTTP 422). */
+        INVALID,
         /** A leader with a higher Raft term has already written the object. */
         FENCED
     }

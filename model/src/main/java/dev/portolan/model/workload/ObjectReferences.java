@@ -125,7 +125,13 @@ public final class ObjectReferences {
         return keys;
     }
 
-    private static SortedSet<ResourceKey> kindSpecificReferences(Document object) {
+    /** Returns the objects that a pod spec names itself. */
+    public static SortedSet<ResourceKey> inPodSpec(JsonNode podSpec, Namespace namespace) {
+        return find(POD_REFERENCES, podSpec, namespace);
+    }
+
+    /** Returns the objects that a ServiceAccount or an Ingress names; none for any other kind. */
+    public static SortedSet<ResourceKey> kindSpecificReferences(Document object) {
         return find(
                 REFERENCES_BY_KIND.getOrDefault(object.kind(), List.of()),
                 object.node(),

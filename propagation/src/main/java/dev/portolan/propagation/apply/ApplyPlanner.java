@@ -2,6 +2,7 @@ package dev.portolan.propagation.apply;
 
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.connect.Placeholders;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.OverrideResult;
@@ -44,6 +45,8 @@ final class ApplyPlanner {
         }
     }
 
+    static final String IN_USE = "is kept while a pod or a retained revision in the member uses it";
+
     private final FederationUid federation;
     private final OverrideBudget budget;
     private final Input input;
@@ -53,6 +56,7 @@ final class ApplyPlanner {
 
     private Optional<CopyPlan.Apply> apply = Optional.empty();
     private boolean deletes;
+    private Optional<ControlFinding> finding = Optional.empty();
     private Optional<String> waiting = Optional.empty();
     private Optional<Set<String>> newDriftBaseline = Optional.empty();
     private final Set<DependencyHold> holds = EnumSet.noneOf(DependencyHold.class);
@@ -90,7 +94,7 @@ final class ApplyPlanner {
         } else if (!isPlacedHere && waiting.isEmpty()) {
             live.ifPresent(this::planOrphan);
         }
-        return new CopyPlan(apply, deletes, waiting, newDriftBaseline, Optional.empty(), holds);
+        return new CopyPlan(apply, deletes, waiting, newDriftBaseline, finding, holds);
     }
 
     /**
@@ -226,6 +230,14 @@ final class ApplyPlanner {
         if (!ManagedMetadata.contentDigest(copy).equals(ManagedMetadata.contentDigest(body))) {
             return Optional.of(CopyPlan.Apply.CHANGED);
         }
+        finding =
+                Optional.of(Placeholders.filledPaths(body, copy))
+                        .filter(paths -> !paths.isEmpty())
+                        .map(paths ->
+                                new ControlFinding(
+                                        ControlFinding.Kind.FilledByMember,
+                                        "keeps the member's value at %s, which the template leaves empty"
+                                                .formatted(ControlledPlanner.describe(paths))));
         Set<String> drift = DriftDetector.differingPaths(body, copy);
         if (input.driftBaseline().isEmpty() && !drift.isEmpty()) {
             newDriftBaseline = Optional.of(DriftDetector.droppedZeroPaths(body, copy));
@@ -277,6 +289,9 @@ final class ApplyPlanner {
         }
         if (key.type().equals(ResourceType.VOLUMES) && hasTemplate) {
             return Optional.of("keeps its data until the volume is deleted from the federation");
+        }
+        if (hasTemplate && context.facts().usedObjects().contains(key)) {
+            return Optional.of(IN_USE);
         }
         if (!DesiredObject.isWorkload(key.type())
                 && !context.replicaCounts().containsKey(key)

@@ -215,13 +215,14 @@ public final class ApplyStateMachine {
 
     /**
      * Returns the longest time until the next plan; empty to wait for a change. A copy that waits,
-     * or is kept for a former owner, depends on objects whose changes do not wake it.
+     * or is kept for a former owner, depends on objects whose changes do not wake it. A copy in use
+     * is woken when its last user goes.
      */
     public Optional<Duration> delayAfter(
             ResourceKey key, CopyState state, ApplyContext context, Instant now) {
         Document copy = context.liveObjects().get(key);
         boolean isUnsettled =
-                state.waiting().isPresent()
+                state.waiting().filter(reason -> !reason.equals(ApplyPlanner.IN_USE)).isPresent()
                         || (copy != null && KeepMark.hasFormerOwners(key, copy, context));
         return Stream.of(
                         state.failure().map(Failure::retryAt),

@@ -1,7 +1,7 @@
 package dev.portolan.propagation.apply;
 
 /**
- * A write to one copy that the {@link PropagationControls} prevent.
+ * A write to one copy that the {@link PropagationControls} or a field's owner prevent.
  *
  * @param message the reason for the wait, or the drifted paths; never a field's value
  */
@@ -10,6 +10,8 @@ public record ControlFinding(Kind kind, String message) {
     public enum Kind {
         Suspended,
         WaitingToStart,
-        Drifted
+        Drifted,
+        /** The member has filled a value that the manifest leaves empty. */
+        FilledByMember
     }
 }

@@ -29,7 +29,7 @@ final class ControlledPlanner {
     private final ApplyContext context;
     private final SuspensionRule suspension;
     private Optional<String> waiting;
-    private Optional<ControlFinding> finding = Optional.empty();
+    private Optional<ControlFinding> finding;
 
     ControlledPlanner(ApplyPlanner.Input input, CopyPlan plan) {
         this.input = input;
@@ -38,6 +38,7 @@ final class ControlledPlanner {
         context = input.context();
         suspension = new SuspensionRule(context);
         waiting = plan.waiting();
+        finding = plan.finding();
     }
 
     CopyPlan revise() {
@@ -151,7 +152,7 @@ final class ControlledPlanner {
                 apply.with(body, "was changed in the member at " + describe(drift), rule.ignore()));
     }
 
-    private static String describe(Set<String> paths) {
+    static String describe(Set<String> paths) {
         String listed = paths.stream().limit(MAX_REPORTED_PATHS).collect(Collectors.joining(", "));
         int more = paths.size() - MAX_REPORTED_PATHS;
         return MessageText.abbreviate(more > 0 ? listed + " and " + more + " more" : listed);

@@ -9,6 +9,7 @@ import dev.portolan.model.resource.ResourceRanges;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.CustomKind;
+import dev.portolan.model.workload.OrphanFinalizer;
 
 import java.util.HashSet;
 import java.util.List;
@@ -53,8 +54,14 @@ public record DesiredState(
         return new DesiredState(byKey, byMember, newTemplates, newHolds);
     }
 
+    /** Returns true if a template exists, unless it only waits for the deletion of its copies. */
     public boolean templateExists(ResourceKey key) {
-        return templates.apply(key).isPresent();
+        return templates.apply(key).isPresent() && !orphansPods(key);
+    }
+
+    /** Returns true if the pods of a deleted template's copies must stay. */
+    public boolean orphansPods(ResourceKey key) {
+        return templates.apply(key).filter(OrphanFinalizer::isPending).isPresent();
     }
 
     /** Returns the members to which an object goes. */

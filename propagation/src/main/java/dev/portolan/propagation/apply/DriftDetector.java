@@ -3,6 +3,7 @@ package dev.portolan.propagation.apply;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.connect.Placeholders;
 import dev.portolan.model.quantity.Quantity;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -15,7 +16,7 @@ import java.util.function.BiPredicate;
 
 /**
  * Finds the fields in which a live object in a member cluster differs from the applied manifest.
- * Fields that the manifest does not set are ignored. Pure.
+ * Fields that the manifest does not set are ignored, and so are its {@link Placeholders}. Pure.
  */
 final class DriftDetector {
     static final String REPLICAS_PATH = "spec.replicas";
@@ -74,6 +75,9 @@ final class DriftDetector {
     private Set<String> collectPaths(Document applied, Document live) {
         compare("", applied.node(), live.node());
         paths.removeAll(IGNORED_PATHS);
+        if (!paths.isEmpty()) {
+            paths.removeAll(Placeholders.filledPaths(applied, live));
+        }
         return paths;
     }
 

@@ -1,6 +1,7 @@
 package dev.portolan.propagation.apply;
 
 import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.collection.PersistentSet;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
@@ -18,15 +19,17 @@ import java.util.Set;
  * @param autoscalers the name of the HorizontalPodAutoscaler of each workload that has one
  * @param adoptable the replica count of each workload that this federation could take over
  * @param volumeClaims the names of the bound PersistentVolumeClaims in each namespace
+ * @param usedObjects the objects that a pod, a workload or a retained revision needs
  */
 public record MemberFacts(
         Set<ResourceType> syncedTypes,
         Map<ResourceType, String> unwatchableTypes,
         Map<ResourceKey, String> autoscalers,
         Map<String, Integer> adoptable,
-        Map<String, List<String>> volumeClaims) {
+        Map<String, List<String>> volumeClaims,
+        Set<ResourceKey> usedObjects) {
     public static final MemberFacts NONE =
-            new MemberFacts(Set.of(), Map.of(), Map.of(), Map.of(), Map.of());
+            new MemberFacts(Set.of(), Map.of(), Map.of(), Map.of(), Map.of(), Set.of());
 
     public MemberFacts {
         syncedTypes = Set.copyOf(syncedTypes);
@@ -34,5 +37,6 @@ public record MemberFacts(
         autoscalers = PersistentMap.copyOf(autoscalers);
         adoptable = Map.copyOf(adoptable);
         volumeClaims = Map.copyOf(volumeClaims);
+        usedObjects = PersistentSet.copyOf(usedObjects);
     }
 }

@@ -3,6 +3,7 @@ package dev.portolan.propagation.copies;
 import com.google.common.collect.Sets;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.collection.PersistentSet;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -110,6 +111,13 @@ final class AffectedCopies {
     static Set<ResourceKey> by(ViewChange change, FederationSnapshot snapshot) {
         Set<ResourceKey> keys = new HashSet<>(change.objects());
         keys.addAll(change.changedKeys(view -> view.derivedObjects().orElse(Map.of())));
+        PersistentSet.changedElements(
+                        change.before().facts().usedObjects(), change.after().facts().usedObjects())
+                .stream()
+                .filter(key ->
+                        change.after().managedObjects().containsKey(key)
+                                && !snapshot.intents().membersOf(key).contains(change.member()))
+                .forEach(keys::add);
         for (ResourceType type : change.types()) {
             keys.add(CustomKind.definitionKey(type));
             keys.addAll(

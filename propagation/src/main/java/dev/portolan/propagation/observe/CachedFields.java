@@ -48,6 +48,11 @@ final class CachedFields {
         if (type.equals(ResourceType.EVENTS)) {
             return Optional.of(reduceEvent(object));
         }
+        if (type.equals(ResourceType.CONTROLLER_REVISIONS) && !isPropagated) {
+            ObjectNode revision = reduceMetadata(object);
+            UsedObjectIndex.retain(type, object, revision);
+            return Optional.of(Document.wrap(revision));
+        }
         boolean hasTemplate =
                 DesiredObject.isWorkload(type)
                         || type.equals(ResourceType.CRON_JOBS)
@@ -55,7 +60,7 @@ final class CachedFields {
         if (isPropagated) {
             return Optional.of(object.pack());
         }
-        return Optional.of(hasTemplate ? reduceWorkloadOrClaim(object) : object);
+        return Optional.of(hasTemplate ? reduceWorkloadOrClaim(type, object) : object);
     }
 
     /**
@@ -95,6 +100,8 @@ final class CachedFields {
             }
         }
         ContainerTrouble.retain(pod, root);
+        UsedObjectIndex.retain(ResourceType.PODS, pod, root);
+        OrphanedPods.retain(ResourceType.PODS, pod, root);
         return Document.wrap(root);
     }
 
@@ -117,7 +124,7 @@ final class CachedFields {
         return Document.wrap(root.put("message", MessageText.abbreviate(event.text("message"))));
     }
 
-    private static Document reduceWorkloadOrClaim(Document object) {
+    private static Document reduceWorkloadOrClaim(ResourceType type, Document object) {
         ObjectNode root = copyFields(object.node(), reduceMetadata(object), "kind");
         copyFields(
                 object.at("metadata", "labels"),
@@ -134,6 +141,8 @@ final class CachedFields {
         }
         copyFields(object.at("spec"), root.putObject("spec"), "replicas");
         copyFields(object.at("status"), root.putObject("status"), "phase");
+        UsedObjectIndex.retain(type, object, root);
+        OrphanedPods.retain(type, object, root);
         return Document.wrap(root);
     }
 

@@ -1,6 +1,7 @@
 package dev.portolan.propagation.observe;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.math.IntMath;
 
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
@@ -27,7 +28,8 @@ import java.util.function.Predicate;
 /**
  * Reads the {@link MemberFacts} from a member's cached objects: the types that can be watched,
  * autoscalers, adoptable workloads and bound volume claims. A workload is adoptable if another
- * federation's control cluster applied it, or the member offers it with an annotation. Pure.
+ * federation's control cluster applied it, the member offers it with an annotation, or it has left
+ * {@link OrphanedPods}. Pure.
  */
 final class MemberFactsReader {
     /**
@@ -49,6 +51,7 @@ final class MemberFactsReader {
             MemberSnapshot before,
             MemberSnapshot after,
             Set<ResourceKey> changed,
+            Set<ResourceKey> usedObjects,
             FederationUid federation) {
         BiPredicate<Predicate<ResourceType>, Function<Document, ?>> differs =
                 (types, entry) ->
@@ -74,7 +77,8 @@ final class MemberFactsReader {
                         : facts.adoptable(),
                 differs.test(ResourceType.VOLUME_CLAIMS::equals, BoundClaims::holdsData)
                         ? BoundClaims.byNamespace(after.all(ResourceType.VOLUME_CLAIMS))
-                        : facts.volumeClaims());
+                        : facts.volumeClaims(),
+                usedObjects);
     }
 
     private static Map<ResourceKey, String> autoscalers(MemberSnapshot snapshot) {
@@ -97,15 +101,27 @@ final class MemberFactsReader {
     private static Map<String, Integer> adoptable(
             MemberSnapshot snapshot, FederationUid federation) {
         TreeMap<String, Integer> replicas = new TreeMap<>();
+        Map<String, Integer> orphans = new HashMap<>();
         snapshot.objects().keySet().stream()
                 .filter(MemberFactsReader::isAdoptable)
                 .flatMap(type -> snapshot.all(type).stream())
                 .filter(object -> isAdoptable(object, federation))
                 .forEach(object ->
-                        replicas.put(
-                                WorkloadAdoption.id(
-                                        object.namespace(), object.kind(), object.name()),
-                                replicasOf(object)));
+                        OrphanedPods.formerOwner(object)
+                                .ifPresentOrElse(
+                                        owner ->
+                                                orphans.merge(
+                                                        owner,
+                                                        replicasOf(object),
+                                                        IntMath::saturatedAdd),
+                                        () ->
+                                                replicas.put(
+                                                        WorkloadAdoption.id(
+                                                                object.namespace(),
+                                                                object.kind(),
+                                                                object.name()),
+                                                        replicasOf(object))));
+        orphans.forEach(replicas::putIfAbsent);
         while (replicas.size() > MAX_ADOPTABLE) {
             replicas.pollLastEntry();
         }
@@ -116,9 +132,11 @@ final class MemberFactsReader {
         return DesiredObject.isWorkload(type) || type.equals(ResourceType.CRON_JOBS);
     }
 
-    private static boolean isAdoptable(Document object, FederationUid federation) {
-        return ManagedMetadata.isAdoptable(object, federation)
-                && !object.has("metadata", "ownerReferences");
+    static boolean isAdoptable(Document object, FederationUid federation) {
+        return (ManagedMetadata.isAdoptable(object, federation)
+                        && !object.has("metadata", "ownerReferences"))
+                || OrphanedPods.isOrphaning(object)
+                || OrphanedPods.formerOwner(object).isPresent();
     }
 
     private static int replicasOf(Document object) {

@@ -144,6 +144,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
         // Without this list, an apply would reset the replicas of every autoscaled workload.
         watch(ResourceType.AUTOSCALERS, Map.of(), SyncRequirement.UNLESS_DENIED);
         watch(ResourceType.CRON_JOBS, Map.of(), SyncRequirement.OPTIONAL);
+        watch(ResourceType.CONTROLLER_REVISIONS, Map.of(), SyncRequirement.OPTIONAL);
         // The claims that a StatefulSet creates lack the federation label, so watch all claims.
         watch(ResourceType.VOLUME_CLAIMS, Map.of(), SyncRequirement.OPTIONAL);
         // A property that another tool has set must be seen, so that it is left alone.
@@ -274,6 +275,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                 || type.equals(ResourceType.VOLUME_CLAIMS)
                 || type.equals(ResourceType.CLUSTER_PROPERTIES)
                 || type.equals(ResourceType.AUTOSCALERS)
+                || type.equals(ResourceType.CONTROLLER_REVISIONS)
                 || type.equals(ResourceType.CRON_JOBS);
     }
 

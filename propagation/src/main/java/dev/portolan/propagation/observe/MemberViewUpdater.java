@@ -55,6 +55,7 @@ final class MemberViewUpdater {
     private final FederationUid federation;
     private final ToIntFunction<List<Document>> readyLimit;
     private final PodIndex pods = new PodIndex();
+    private final UsedObjectIndex usedObjects = new UsedObjectIndex();
     private final InventoryCollector inventory = new InventoryCollector();
 
     /** The top-level owners whose pods use capacity outside any Placement. */
@@ -119,7 +120,12 @@ final class MemberViewUpdater {
         outdatedServices.forEach(this::updateService);
         facts =
                 MemberFactsReader.next(
-                        facts, before.snapshot(), next.snapshot(), changed, federation);
+                        facts,
+                        before.snapshot(),
+                        next.snapshot(),
+                        changed,
+                        usedObjects.used(),
+                        federation);
         return new MemberView.Observation(
                 inventory.collect(
                         next.snapshot(),
@@ -149,6 +155,7 @@ final class MemberViewUpdater {
             Set<ServiceRef> outdatedServices) {
         Optional<Document> after = input.snapshot().find(key);
         inventory.onChanged(key, before, after);
+        usedObjects.onChanged(key, after);
         managedObjects.find(key).ifPresent(copy -> managedByUid.remove(copy.uid()));
         managedObjects = managedObjects.updated(key, input.snapshot().findManaged(key, federation));
         managedObjects.find(key).ifPresent(copy -> managedByUid.put(copy.uid(), key));
@@ -247,7 +254,7 @@ final class MemberViewUpdater {
     private boolean isAdoptable(ResourceKey rootOwner) {
         return input.snapshot()
                 .find(rootOwner)
-                .filter(workload -> ManagedMetadata.isAdoptable(workload, federation))
+                .filter(workload -> MemberFactsReader.isAdoptable(workload, federation))
                 .isPresent();
     }
 

@@ -7,6 +7,7 @@ import dev.portolan.model.placement.PodRefusal;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore.Subscription;
 import dev.portolan.model.resource.Write;
+import dev.portolan.model.workload.OrphanFinalizer;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberView;
@@ -23,6 +24,9 @@ import java.util.function.Consumer;
  * Writes the status of one template and of its Placement. Every write has a revision precondition.
  */
 public record TemplateStatusReporter(LeaderContext leader) implements Reconciler<ResourceKey> {
+    /** The first observation of a member without a copy wakes no template. */
+    private static final Duration ORPHAN_CHECK_INTERVAL = Duration.ofSeconds(2);
+
     @Override
     public List<Subscription> subscribe(Consumer<ResourceKey> enqueue) {
         return List.of(
@@ -47,6 +51,14 @@ public record TemplateStatusReporter(LeaderContext leader) implements Reconciler
     private ReconcileResult reconcile(ResourceKey key, FederationSnapshot snapshot) {
         Instant now = leader.clock().instant();
         Map<ClusterName, MemberView> views = leader.reportedViews().all();
+        if (snapshot.intents().orphansPods(key)) {
+            return mayHaveCopies(key, snapshot, views)
+                    ? ReconcileResult.after(ORPHAN_CHECK_INTERVAL)
+                    : ReconcileResult.write(
+                            List.of(
+                                    OrphanFinalizer.remove(
+                                            snapshot.objects().find(key).orElseThrow())));
+        }
         Optional<Duration> delay = FirstStatusRule.delay(key, snapshot, views, now);
         if (delay.isPresent()) {
             return ReconcileResult.after(delay.get());
@@ -65,5 +77,16 @@ public record TemplateStatusReporter(LeaderContext leader) implements Reconciler
                 .min(Comparator.naturalOrder())
                 .map(time -> result.againAfter(Duration.between(now, time)))
                 .orElse(result);
+    }
+
+    private static boolean mayHaveCopies(
+            ResourceKey key, FederationSnapshot snapshot, Map<ClusterName, MemberView> views) {
+        return snapshot.desired(key).isPresent()
+                || snapshot.members().keySet().stream()
+                        .map(views::get)
+                        .anyMatch(view ->
+                                view == null
+                                        || !view.observed()
+                                        || view.managedObjects().containsKey(key));
     }
 }

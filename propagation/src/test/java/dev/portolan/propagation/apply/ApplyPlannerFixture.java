@@ -68,7 +68,7 @@ abstract class ApplyPlannerFixture {
                 derived,
                 liveObjects,
                 replicaCounts,
-                new MemberFacts(synced, Map.of(), autoscalers, Map.of(), Map.of()),
+                new MemberFacts(synced, Map.of(), autoscalers, Map.of(), Map.of(), Set.of()),
                 AdoptionScope.NONE,
                 controls);
     }

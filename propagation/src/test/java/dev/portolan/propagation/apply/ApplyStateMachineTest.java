@@ -40,7 +40,8 @@ class ApplyStateMachineTest {
             new ApplyStateMachine(FEDERATION, MembersOptions.DEFAULTS);
     private final Map<ResourceKey, Document> liveObjects = new HashMap<>();
     private MemberFacts facts =
-            new MemberFacts(Set.of(SETTINGS.type()), Map.of(), Map.of(), Map.of(), Map.of());
+            new MemberFacts(
+                    Set.of(SETTINGS.type()), Map.of(), Map.of(), Map.of(), Map.of(), Set.of());
     private Document template = configMap("settings");
     private CopyState state = CopyState.EMPTY;
 
@@ -128,7 +129,8 @@ class ApplyStateMachineTest {
                         Map.of(SETTINGS.type(), "forbidden"),
                         Map.of(),
                         Map.of(),
-                        Map.of());
+                        Map.of(),
+                        Set.of());
         assertThat(
                         ApplyStateMachine.checkPrerequisites(
                                 creation(), context(), _ -> Optional.empty()))

@@ -289,7 +289,12 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
                         liveObjects,
                         replicaCounts,
                         new MemberFacts(
-                                snapshot.intents().types(), Map.of(), Map.of(), Map.of(), Map.of()),
+                                snapshot.intents().types(),
+                                Map.of(),
+                                Map.of(),
+                                Map.of(),
+                                Map.of(),
+                                Set.of()),
                         AdoptionScope.NONE,
                         snapshot.controls());
         return ApplyPlan.underControls(context);

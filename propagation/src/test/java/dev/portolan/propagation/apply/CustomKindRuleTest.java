@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -130,7 +131,8 @@ class CustomKindRuleTest {
                 Map.of(),
                 live,
                 Map.of(),
-                new MemberFacts(desired.types(), unwatchable, Map.of(), Map.of(), Map.of()),
+                new MemberFacts(
+                        desired.types(), unwatchable, Map.of(), Map.of(), Map.of(), Set.of()),
                 AdoptionScope.NONE,
                 PropagationControls.NONE);
     }

@@ -371,6 +371,10 @@ final class FullPlanner {
                 && input.context().desiredState().templateExists(key)) {
             return Optional.of("keeps its data until the volume is deleted from the federation");
         }
+        if (input.context().desiredState().templateExists(key)
+                && input.context().facts().usedObjects().contains(key)) {
+            return Optional.of(ApplyPlanner.IN_USE);
+        }
         if (!DesiredObject.isWorkload(key.type())
                 && !input.context().replicaCounts().containsKey(key)
                 && drainingNamespaces.contains(key.namespace())) {

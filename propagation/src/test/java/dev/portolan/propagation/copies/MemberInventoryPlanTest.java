@@ -34,7 +34,8 @@ class MemberInventoryPlanTest {
                                 "not served"),
                         Map.of(),
                         Map.of(),
-                        Map.of());
+                        Map.of(),
+                        Set.of());
         Document member =
                 Document.parse(
                         """

@@ -90,7 +90,8 @@ public final class TestMemberViews {
     public static MemberView withSyncedType(ClusterName member, ResourceKey key) {
         return withFacts(
                 ready(member),
-                new MemberFacts(Set.of(key.type()), Map.of(), Map.of(), Map.of(), Map.of()));
+                new MemberFacts(
+                        Set.of(key.type()), Map.of(), Map.of(), Map.of(), Map.of(), Set.of()));
     }
 
     /** Returns a Ready member that refuses all pods of a workload beyond {@code accepted}. */

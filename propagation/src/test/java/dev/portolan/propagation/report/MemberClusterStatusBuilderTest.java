@@ -113,7 +113,12 @@ class MemberClusterStatusBuilderTest {
         var claims = Map.of("shop", List.of("pages"));
         var facts =
                 new MemberFacts(
-                        Set.of(ResourceType.VOLUME_CLAIMS), Map.of(), Map.of(), Map.of(), claims);
+                        Set.of(ResourceType.VOLUME_CLAIMS),
+                        Map.of(),
+                        Map.of(),
+                        Map.of(),
+                        claims,
+                        Set.of());
         MemberView withClaim = TestMemberViews.withFacts(TestMemberViews.ready(FRA), facts);
         MemberView withoutClaim =
                 TestMemberViews.withSyncedType(

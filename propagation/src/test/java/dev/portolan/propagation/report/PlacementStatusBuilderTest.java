@@ -60,7 +60,9 @@ class PlacementStatusBuilderTest {
 
     @Test
     void isHealthyAtAnAutoscalersCountBelowTheShare() {
-        var facts = new MemberFacts(Set.of(), Map.of(), Map.of(WEB, "web"), Map.of(), Map.of());
+        var facts =
+                new MemberFacts(
+                        Set.of(), Map.of(), Map.of(WEB, "web"), Map.of(), Map.of(), Set.of());
         views.put(FRA, TestMemberViews.withFacts(TestMemberViews.running(FRA, WEB, 1), facts));
         assertThat(condition(updateStatus(), Placement.HEALTHY).isTrue())
                 .as("before the share is applied")

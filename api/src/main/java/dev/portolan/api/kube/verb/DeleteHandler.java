@@ -3,6 +3,7 @@ package dev.portolan.api.kube.verb;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.access.WriteAuthorizer;
+import dev.portolan.api.garbage.OwnerState;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiResponse;
@@ -11,11 +12,14 @@ import dev.portolan.api.protocol.ResponseWarnings;
 import dev.portolan.api.query.ListPage;
 import dev.portolan.api.schema.StoredCrd;
 import dev.portolan.model.object.ObjectFields;
+import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.OrphanFinalizer;
+import dev.portolan.model.workload.WorkloadRef;
 
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -128,8 +132,12 @@ final class DeleteHandler {
             options.checkPreconditions(current);
             dynamicAdmission.admitDelete(request, current, options);
             translation.admitDelete(request.caller(), key.type(), current.content());
+            List<String> finalizers = finalizersOf(current, options);
+            if (finalizers.contains(OrphanFinalizer.NAME)) {
+                authorizer.authorizeOrphanedPods(request.caller(), key);
+            }
             List<String> warnings = protectedData.forDeletionOf(key);
-            Optional<Deletion> deletion = tryDelete(current, options);
+            Optional<Deletion> deletion = tryDelete(current, finalizers, options);
             if (deletion.isPresent()) {
                 warnings.forEach(ResponseWarnings::add);
                 return deletion.get();
@@ -138,8 +146,8 @@ final class DeleteHandler {
         throw ApiErrors.staleResourceVersion(key);
     }
 
-    private Optional<Deletion> tryDelete(StoredObject current, DeleteOptions options) {
-        List<String> finalizers = finalizersOf(current, options);
+    private Optional<Deletion> tryDelete(
+            StoredObject current, List<String> finalizers, DeleteOptions options) {
         boolean isNamespace = current.key().type().equals(ResourceType.NAMESPACES);
         if (options.dryRun()) {
             return Optional.of(
@@ -172,7 +180,21 @@ final class DeleteHandler {
                 && !finalizers.contains(StoredCrd.CLEANUP_FINALIZER)) {
             finalizers.add(StoredCrd.CLEANUP_FINALIZER);
         }
-        return collectsGarbage ? options.withPolicyFinalizer(finalizers) : finalizers;
+        if (!collectsGarbage) {
+            return finalizers;
+        }
+        List<String> result = options.withPolicyFinalizer(finalizers);
+        if (!result.contains(OwnerState.ORPHAN_FINALIZER)) {
+            result.remove(OrphanFinalizer.NAME);
+        } else if (!result.contains(OrphanFinalizer.NAME) && isPlacedWorkload(object)) {
+            result.add(OrphanFinalizer.NAME);
+        }
+        return result;
+    }
+
+    private boolean isPlacedWorkload(StoredObject object) {
+        return OrphanFinalizer.appliesTo(object.key().type())
+                && store.readForAttempt(Placement.key(WorkloadRef.of(object)), 0).isPresent();
     }
 
     private static Document withTerminatingPhase(Document namespace) {
