@@ -31,8 +31,12 @@ record LabKubectl(List<String> prefix) {
         return CommandResult.run(commandWith(arguments), "");
     }
 
+    CommandResult attemptWithInput(String input, String... arguments) {
+        return CommandResult.run(commandWith(arguments), input);
+    }
+
     void apply(String manifests) {
-        CommandResult.run(commandWith("apply", "-f", "-"), manifests).success();
+        attemptWithInput(manifests, "apply", "-f", "-").success();
     }
 
     /** Returns an object ({@code deployment/web}) or a list ({@code pods}). */
