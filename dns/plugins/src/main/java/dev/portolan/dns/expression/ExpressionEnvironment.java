@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -13,6 +14,21 @@ import java.util.function.Function;
  * @param <C> the evaluation context
  */
 public final class ExpressionEnvironment<C> {
+    /**
+     * The keywords and built-in functions of expr-lang, including those that are not implemented.
+     */
+    private static final Set<String> RESERVED_NAMES =
+            Set.of(
+                    """
+                    true false nil not in or and matches contains startsWith endsWith let if else
+                    all none any one filter map find findIndex findLast findLastIndex count sum groupBy sortBy reduce
+                    len type abs ceil floor round int float string max min mean median now duration date timezone
+                    trim trimPrefix trimSuffix upper lower split splitAfter replace repeat join indexOf lastIndexOf hasPrefix hasSuffix
+                    toJSON fromJSON toBase64 fromBase64 first last get take keys values toPairs fromPairs reverse uniq concat flatten sort
+                    bitand bitor bitxor bitnand bitshl bitshr bitushr bitnot
+                    """
+                            .split("\\s+"));
+
     private final Map<String, Signature<C>> functions;
     private final Map<String, Variable<C>> variables;
 
@@ -77,9 +93,11 @@ public final class ExpressionEnvironment<C> {
         return new ExpressionEnvironment<>(functions, extended);
     }
 
-    /** Returns true if a function or variable has this name. */
+    /** Returns true if a keyword, function or variable has this name. */
     public boolean defines(String name) {
-        return functions.containsKey(name) || variables.containsKey(name);
+        return RESERVED_NAMES.contains(name)
+                || functions.containsKey(name)
+                || variables.containsKey(name);
     }
 
     Optional<Signature<C>> findFunction(String name) {

@@ -1,6 +1,8 @@
 package dev.portolan.dns.expression;
 
+import com.google.common.math.LongMath;
 import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
 
 import java.util.Arrays;
 import java.util.List;
@@ -155,7 +157,7 @@ enum InfixOperator {
             case LESS_OR_EQUAL -> compare(left, right) <= 0;
             case GREATER_OR_EQUAL -> compare(left, right) >= 0;
             case IN -> isIn(left, right);
-            case MATCHES -> Pattern.compile(asString(right)).matcher(asString(left)).find();
+            case MATCHES -> asPattern(right).matcher(asString(left)).find();
             case CONTAINS -> asString(left).contains(asString(right));
             case STARTS_WITH -> asString(left).startsWith(asString(right));
             case ENDS_WITH -> asString(left).endsWith(asString(right));
@@ -231,10 +233,20 @@ enum InfixOperator {
     }
 
     private List<Object> range(Object left, Object right) {
-        if (left instanceof Long from && right instanceof Long to && to - from < MAX_RANGE_SIZE) {
+        if (left instanceof Long from
+                && right instanceof Long to
+                && LongMath.saturatedSubtract(to, from) < MAX_RANGE_SIZE) {
             return LongStream.rangeClosed(from, to).<Object>mapToObj(number -> number).toList();
         }
         throw invalidOperands(left, right);
+    }
+
+    private static Pattern asPattern(Object value) {
+        try {
+            return Pattern.compile(asString(value));
+        } catch (PatternSyntaxException e) {
+            throw new ExpressionException("invalid regular expression: " + e.getDescription());
+        }
     }
 
     private static String asString(Object value) {

@@ -135,11 +135,19 @@ public final class ClusterZoneResponder {
     }
 
     private NameLookupResult find(List<String> labels, DomainName zone) {
-        boolean clusterSet = settings.isClusterSet(zone);
-        return ClusterQueryName.parse(
-                        labels, new ClusterQueryName.NamingScheme(clusterSet, settings.zonal()))
-                .map(queryName -> lookup.find(queryName, clusterSet))
+        return parse(labels, zone)
+                .map(queryName -> lookup.find(queryName, settings.isClusterSet(zone)))
                 .orElse(NameLookupResult.NXDOMAIN);
+    }
+
+    /** A reverse zone has no names of services or pods. */
+    private Optional<ClusterQueryName> parse(List<String> labels, DomainName zone) {
+        return ClusterQueryName.parse(
+                        labels,
+                        new ClusterQueryName.NamingScheme(
+                                settings.isClusterSet(zone), settings.zonal()))
+                .filter(queryName ->
+                        queryName.kind().isEmpty() || !ClusterDnsSettings.isReverse(zone));
     }
 
     private Reply answerFromTargets(Query query, DomainName zone, List<Target> targets) {
@@ -188,7 +196,7 @@ public final class ClusterZoneResponder {
 
     /**
      * Answers a TXT query. Only {@code dns-version} has a TXT record. Other names get NODATA if
-     * they have records of another type, and NXDOMAIN otherwise.
+     * they have records of another type or select a topology zone, and NXDOMAIN otherwise.
      */
     private Reply answerTxt(Query query, DomainName zone, List<String> labels) {
         if (labels.equals(List.of("dns-version"))) {
@@ -199,7 +207,11 @@ public final class ClusterZoneResponder {
         boolean hasRecords =
                 switch (find(labels, zone)) {
                     case NameLookupResult.NxDomain _ -> false;
-                    case NameLookupResult.Targets found -> !found.targets().isEmpty();
+                    case NameLookupResult.Targets found ->
+                            !found.targets().isEmpty()
+                                    || parse(labels, zone)
+                                            .flatMap(ClusterQueryName::topology)
+                                            .isPresent();
                     case NameLookupResult.Alias _ -> true;
                 };
         return hasRecords ? noData(query, zone) : nxDomain(query, zone);

@@ -123,7 +123,9 @@ class CompiledExpressionTest {
                 "incidr(client_ip(), '10.0.0.0')",
                 "[1, 2][5] == 1",
                 "int(name()) > 0",
-                "1 % 0 == 0"
+                "1 % 0 == 0",
+                "name() matches name() + '('",
+                "len((-9000000000000000000)..9000000000000000000) > 0"
             })
     void errorsAndNonBooleansCountAsFalse(String text) {
         assertThat(CompiledExpression.compile(text, ENVIRONMENT).isTrue(request)).isFalse();

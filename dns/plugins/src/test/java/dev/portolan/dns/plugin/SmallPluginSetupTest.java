@@ -39,6 +39,8 @@ class SmallPluginSetupTest {
                     log { / class some / }                    | 3 | invalid Class: some
                     multisocket 1025                          | 2 | exceeds maximum (1024): 1025
                     portolan { / schema dns / }               | 3 | use mcs or lighthouse
+                    reload 1s                                 | 2 | the interval must be at least 2s
+                    reload 10s 500ms                          | 2 | the jitter must be 0, or at least 1s
                     timeouts { / idle 25h / }                 | 3 | needs to be between 1 second and 24 hours
                     timeouts { / maxtcpqueries 0 / }          | 3 | maxtcpqueries needs to be -1
                     """)

@@ -33,17 +33,17 @@ public final class ReloadSetup implements PluginSetup {
                 directive.args().size() < 2
                         ? DEFAULT_JITTER
                         : DirectiveArguments.duration(directive.args().get(1));
-        interval = max(interval, MIN_INTERVAL);
-        jitter = max(jitter, MIN_JITTER);
+        if (interval.compareTo(MIN_INTERVAL) < 0) {
+            throw directive.error("the interval must be at least 2s");
+        }
+        if (!jitter.isZero() && jitter.compareTo(MIN_JITTER) < 0) {
+            throw directive.error("the jitter must be 0, or at least 1s");
+        }
         Duration maxJitter = interval.dividedBy(2);
         input.context()
                 .setReloadSchedule(
                         new ReloadSchedule(
                                 interval, jitter.compareTo(maxJitter) > 0 ? maxJitter : jitter));
         return Optional.empty();
-    }
-
-    private static Duration max(Duration a, Duration b) {
-        return a.compareTo(b) < 0 ? b : a;
     }
 }

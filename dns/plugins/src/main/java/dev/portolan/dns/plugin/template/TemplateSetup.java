@@ -155,7 +155,8 @@ public final class TemplateSetup implements PluginSetup {
                 throw line.error("\"" + name + "\" is not a valid variable name");
             }
             if (environment.defines(name)) {
-                throw line.error("\"" + name + "\" is already defined as a function or variable");
+                throw line.error(
+                        "\"" + name + "\" is already defined as a keyword, function or variable");
             }
             List<CorefileToken> tokens = line.args().subList(1, line.args().size());
             CompiledExpression<TemplateMatch> value = compileExpression(line, tokens);

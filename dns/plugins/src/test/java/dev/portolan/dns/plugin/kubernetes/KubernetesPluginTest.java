@@ -91,6 +91,10 @@ class KubernetesPluginTest {
                     cluster.local                      | NS  | dns.shop.svc.cluster.local.
                     one.shop.svc.cluster.local         | A   | NOERROR
                     lost.shop.svc.cluster.local        | A   | NOERROR
+                    db.shop.svc.in-addr.arpa           | A   | NXDOMAIN
+                    shop.svc.in-addr.arpa              | A   | NXDOMAIN
+                    z.pin._zone.db.shop.svc.cluster.local   | TXT | NOERROR
+                    z.pin._zone.gone.shop.svc.cluster.local | TXT | NXDOMAIN
                     """)
     void resolvesLocalImportedAndReverseNames(String name, String type, String expected) {
         TestPluginChain chain =
@@ -101,6 +105,7 @@ class KubernetesPluginTest {
                             kubernetes cluster.local set.local in-addr.arpa {
                                 multicluster set.local
                                 endpoint_pod_names
+                                zonal
                             }
                         }
                         """,

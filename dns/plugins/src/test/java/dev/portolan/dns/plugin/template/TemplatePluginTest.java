@@ -123,6 +123,8 @@ class TemplatePluginTest {
                     match (                     | "(" is not a regular expression
                     expr name( == 1             | unexpected '=='
                     var name 1                  | "name" is already defined
+                    var len 1                   | "len" is already defined
+                    var true 1                  | "true" is already defined
                     rcode NONSENSE              | invalid response code NONSENSE
                     nonsense                    | unknown property 'nonsense'
                     """)
