@@ -35,6 +35,11 @@ public interface WatchEventSource {
          */
         boolean send(Supplier<Optional<byte[]>> encoder) throws InterruptedException;
 
+        /** Sends a small last event, even if flow control has refused further ones. */
+        default void sendLast(byte[] event) throws InterruptedException {
+            send(event);
+        }
+
         /**
          * Runs {@code action} once when the client disconnects, or immediately if it already has.
          */

@@ -1,7 +1,5 @@
 package dev.portolan.api.query;
 
-import com.fasterxml.jackson.databind.JsonNode;
-
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.schema.ServedKind;
@@ -13,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /** A Kubernetes field selector. An object matches if it satisfies all terms. */
 public record FieldSelector(List<Term> terms) {
@@ -57,21 +56,18 @@ public record FieldSelector(List<Term> terms) {
                     Set.of("status.replicas"));
 
     /**
-     * A term {@code path=value} or {@code path!=value}. A missing field compares as the empty
-     * string.
+     * A term {@code path=value} or {@code path!=value}.
+     *
+     * @param reader returns the field's value in an object
      */
-    public record Term(List<String> path, boolean equal, String value) {
+    public record Term(
+            List<String> path, boolean equal, String value, Function<Document, String> reader) {
         public Term {
             path = List.copyOf(path);
         }
 
         boolean matches(Document object) {
-            JsonNode node = object.node();
-            for (String segment : path) {
-                node = node.path(segment);
-            }
-            return value.equals(node.isMissingNode() || node.isNull() ? "" : node.asText())
-                    == equal;
+            return value.equals(reader.apply(object)) == equal;
         }
     }
 
@@ -146,6 +142,26 @@ public record FieldSelector(List<Term> terms) {
         return new Term(
                 List.of(field.split("\\.")),
                 !part.startsWith("!=", pair[0].length()),
-                pair[1].trim());
+                pair[1].trim(),
+                readerOf(type, field));
+    }
+
+    /**
+     * A missing field is the empty string, unless it is a number or a boolean. Two fields are not
+     * named by their path.
+     */
+    private static Function<Document, String> readerOf(ResourceType type, String field) {
+        String[] path = field.split("\\.", -1);
+        return switch (type + " " + field) {
+            case "jobs.batch status.successful" ->
+                    job -> job.optionalText("status", "succeeded").orElse("0");
+            case "replicasets.apps status.replicas" -> set -> set.optionalText(path).orElse("0");
+            case "nodes spec.unschedulable" -> node -> node.optionalText(path).orElse("false");
+            case "events source" ->
+                    event ->
+                            event.optionalText("source", "component")
+                                    .orElse(event.text("reportingComponent"));
+            default -> object -> object.text(path);
+        };
     }
 }

@@ -51,6 +51,13 @@ final class ConnectionSink implements WatchEventSource.Sink {
     }
 
     @Override
+    public void sendLast(byte[] event) throws InterruptedException {
+        if (!isClosed()) {
+            writer.write(() -> transport.apply(event));
+        }
+    }
+
+    @Override
     public void onClose(Runnable action) {
         boolean alreadyClosed;
         synchronized (lock) {

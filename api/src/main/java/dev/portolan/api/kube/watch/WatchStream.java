@@ -1,5 +1,6 @@
 package dev.portolan.api.kube.watch;
 
+import dev.portolan.api.flow.ThrottledException;
 import dev.portolan.api.kube.table.ObjectRenderer;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.WatchEventSource;
@@ -80,7 +81,21 @@ final class WatchStream implements WatchEventSource {
         }
     }
 
+    /**
+     * The initial objects are not in the order of their revisions, so a client must not resume from
+     * one of them.
+     */
     private boolean sendInitial(Sink sink) throws InterruptedException {
+        try {
+            return sendInitialEvents(sink);
+        } catch (ThrottledException e) {
+            sink.sendLast(
+                    encoder.error(ApiErrors.expired(e.getMessage() + ": list, and watch again")));
+            return false;
+        }
+    }
+
+    private boolean sendInitialEvents(Sink sink) throws InterruptedException {
         while (!initial.isEmpty()) {
             StoredObject object = initial.remove();
             if (!send(

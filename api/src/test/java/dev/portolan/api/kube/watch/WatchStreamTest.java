@@ -3,6 +3,8 @@ package dev.portolan.api.kube.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.api.SystemObjectInitializer;
+import dev.portolan.api.flow.FlowControl;
+import dev.portolan.api.flow.UserLimits;
 import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.protocol.WatchEventSource;
@@ -35,6 +37,16 @@ class WatchStreamTest {
 
     @Test
     void expiresAWatchThatIsReadTooSlowly() throws InterruptedException {
+        assertExpiresAfterTwoEvents(new SlowClient());
+    }
+
+    @Test
+    void expiresAWatchThatIsThrottledDuringItsInitialEvents() throws InterruptedException {
+        assertExpiresAfterTwoEvents(new ThrottledClient());
+    }
+
+    private void assertExpiresAfterTwoEvents(WatchEventSource.Sink client)
+            throws InterruptedException {
         try (var store = new InMemoryStore()) {
             new SystemObjectInitializer(store, () -> now, new Random(1))
                     .ensureNamespaces(List.of("a", "b", "c"));
@@ -53,7 +65,7 @@ class WatchStreamTest {
             var watch =
                     (ApiResponse.Stream)
                             new WatchHandler(store, () -> now).watch(kind, Namespace.NONE, request);
-            watch.source().run(new SlowClient());
+            watch.source().run(client);
         }
         assertThat(events)
                 .extracting(event -> event.text("type"))
@@ -68,6 +80,25 @@ class WatchStreamTest {
             encoder.get().map(Document::parse).ifPresent(events::add);
             now = now.plus(Duration.ofMinutes(3));
             return events.size() < 3;
+        }
+
+        @Override
+        public void onClose(Runnable action) {}
+    }
+
+    /** A client whose third event is refused by flow control. */
+    private final class ThrottledClient implements WatchEventSource.Sink {
+        private int attempts;
+
+        @Override
+        public boolean send(Supplier<Optional<byte[]>> encoder) {
+            if (++attempts == 3) {
+                new FlowControl(UserLimits.DEFAULT)
+                        .open(UserIdentity.ANONYMOUS, "")
+                        .orElseThrow()
+                        .reserveInput(1L << 40);
+            }
+            return events.add(Document.parse(encoder.get().orElseThrow()));
         }
 
         @Override
