@@ -1,5 +1,6 @@
 package dev.portolan.members;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.hash.Hashing;
 
@@ -94,6 +95,17 @@ public final class ManagedMetadata {
     /** Returns true if the object has the label of the given federation. */
     public static boolean isManagedBy(Document object, FederationUid federation) {
         return federation.value().equals(object.text("metadata", "labels", FEDERATION));
+    }
+
+    /**
+     * Returns true if the object's {@code managedFields} show that Portolan has never written it.
+     * An operator may have copied this metadata to it.
+     */
+    public static boolean isWrittenOnlyByOthers(Document object) {
+        List<JsonNode> managers = object.items("metadata", "managedFields");
+        return !managers.isEmpty()
+                && managers.stream()
+                        .noneMatch(entry -> entry.path("manager").asText().equals(FIELD_MANAGER));
     }
 
     /** Returns true if the object has the label of a federation other than the given one. */

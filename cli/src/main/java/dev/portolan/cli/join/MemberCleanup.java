@@ -76,6 +76,7 @@ record MemberCleanup(ClusterClient cluster, String federationUid, Consumer<Strin
                 var key = new ResourceKey(resource.type(), object.namespace(), object.name());
                 if (NEVER_DELETED.contains(key.type())
                         || ManagedMetadata.isShared(key)
+                        || ManagedMetadata.isWrittenOnlyByOthers(object)
                         || (orphan && !object.labels().containsKey(ManagedMetadata.DERIVED))) {
                     cluster.patch(key, ManagedMetadata::putRemoval);
                     retained++;

@@ -107,6 +107,29 @@ class OwnershipIT {
     }
 
     @Test
+    void anObjectWithTheMetadataOfACopyIsNotDeleted() {
+        ResourceType type = ResourceType.CONFIG_MAPS;
+        place(type, "v1", "ConfigMap", "'data': {'a': 'b'}");
+
+        fra.put(
+                type,
+                fra.find(type, "shop", "web")
+                        .orElseThrow()
+                        .edit(root -> {
+                            root.withObject("/metadata").put("name", "theirs").put("uid", "theirs");
+                            root.withObject("/metadata/managedFields/0").put("manager", "operator");
+                        }));
+
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() ->
+                        fra.find(type, "shop", "theirs").isEmpty()
+                                || events.stream()
+                                        .anyMatch(event ->
+                                                event.contains("another client wrote it")));
+        assertThat(fra.find(type, "shop", "theirs")).isPresent();
+    }
+
+    @Test
     void reportsConflictWithNamespaceLabelSetInMember() {
         fra.put(ResourceType.NAMESPACES, namespace("'enforce': 'restricted'"));
         ApiOnlyMember.put(federation, ResourceType.NAMESPACES, namespace("'team': 'a'"));

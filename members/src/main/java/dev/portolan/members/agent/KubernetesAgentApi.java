@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The {@link MemberAgentApi} that uses the Kubernetes API of the agent's own member cluster. */
 public final class KubernetesAgentApi implements MemberAgentApi {
@@ -57,22 +58,26 @@ public final class KubernetesAgentApi implements MemberAgentApi {
         return parsePeers(response.body().text("data", AgentObjects.PEERS_KEY), self);
     }
 
-    /**
-     * Parses {@code peers.json} and omits {@code self}. Parsing stops at the first invalid entry.
-     */
+    /** Parses {@code peers.json} and omits {@code self} and invalid entries. */
     static List<LatencyPeer> parsePeers(String json, ClusterName self) {
         List<LatencyPeer> peers = new ArrayList<>();
         try {
             for (JsonNode entry : Json.mapper().readTree(json.isEmpty() ? "[]" : json)) {
-                LatencyPeer peer = Json.read(entry, LatencyPeer.class);
-                if (!peer.name().equals(self)) {
-                    peers.add(peer);
-                }
+                parsePeer(entry).filter(peer -> !peer.name().equals(self)).ifPresent(peers::add);
             }
-        } catch (JsonProcessingException | RuntimeException e) {
+        } catch (JsonProcessingException e) {
             LOG.warn("event=peers-unreadable member={} reason=\"{}\"", self, e.getMessage());
         }
         return peers;
+    }
+
+    private static Optional<LatencyPeer> parsePeer(JsonNode entry) {
+        try {
+            return Optional.of(Json.read(entry, LatencyPeer.class));
+        } catch (RuntimeException e) {
+            LOG.warn("event=peer-unreadable reason=\"{}\"", e.getMessage());
+            return Optional.empty();
+        }
     }
 
     @Override

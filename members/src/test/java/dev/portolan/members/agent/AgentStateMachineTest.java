@@ -137,10 +137,10 @@ class AgentStateMachineTest {
     }
 
     @Test
-    void omitsOwnMemberFromPeerList() {
+    void omitsOwnMemberAndInvalidEntriesFromPeerList() {
         String json =
                 """
-                [{"name": "fra", "address": "127.20.1.1", "port": 8080},
+                [{"name": "fra", "address": "127.20.1.1", "port": 8080}, {"name": "?"},
                  {"name": "lon", "address": "127.20.2.1", "port": 8080}]
                 """;
         assertThat(KubernetesAgentApi.parsePeers(json, new ClusterName("fra")))

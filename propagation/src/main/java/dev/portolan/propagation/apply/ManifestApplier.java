@@ -147,6 +147,10 @@ public record ManifestApplier(
         if (!ManagedMetadata.isManagedBy(existing, federation)) {
             return Optional.of(NOT_MANAGED);
         }
+        if (ManagedMetadata.isWrittenOnlyByOthers(existing)) {
+            return Optional.of(
+                    "has Portolan's labels, but another client wrote it, so it is not deleted");
+        }
         if (ClaimRetention.forbidsDelete(key, existing, context)) {
             return Optional.of("owns its claims and is not deleted");
         }

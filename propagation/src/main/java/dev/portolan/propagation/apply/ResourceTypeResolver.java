@@ -37,7 +37,7 @@ public final class ResourceTypeResolver {
         if (singular.endsWith("s")) {
             return singular + "es";
         }
-        return singular.endsWith("y")
+        return singular.endsWith("y") && singular.matches(".*[^aeiou]y")
                 ? singular.substring(0, singular.length() - 1) + "ies"
                 : singular + "s";
     }

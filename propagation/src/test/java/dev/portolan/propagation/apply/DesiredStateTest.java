@@ -185,6 +185,7 @@ class DesiredStateTest {
         "networking.k8s.io/v1, Ingress, ingresses.networking.k8s.io",
         "networking.k8s.io/v1, NetworkPolicy, networkpolicies.networking.k8s.io",
         "v1, Endpoints, endpoints",
+        "example.org/v1, Gateway, gateways.example.org",
         "example.org/v1, Mouse, mice.example.org"
     })
     void resolvesKindToResourceType(String apiVersion, String kind, String type) {
