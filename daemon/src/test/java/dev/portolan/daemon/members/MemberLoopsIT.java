@@ -275,8 +275,10 @@ class MemberLoopsIT {
                                 .anyMatch(status ->
                                         status.message()
                                                 .contains("is not managed by this federation")));
-        assertThat(events).anyMatch(event -> event.startsWith("NotApplied"));
-        assertThat(fra.find(ResourceType.DEPLOYMENTS, "shop", "web")).isPresent();
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> events.stream().anyMatch(event -> event.startsWith("NotApplied")));
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> fra.find(ResourceType.DEPLOYMENTS, "shop", "web").isPresent());
 
         StoredObject placement =
                 federation.get(placementKey(), ReadConsistency.LOCAL).orElseThrow();
