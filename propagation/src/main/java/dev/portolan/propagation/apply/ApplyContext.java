@@ -4,8 +4,10 @@ import dev.portolan.model.cluster.AdoptionScope;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.workload.WorkloadRef;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 
@@ -45,6 +47,19 @@ public record ApplyContext(
 
     boolean isPlacedHere(ResourceKey key) {
         return desiredState.membersOf(key).contains(member());
+    }
+
+    /**
+     * Returns true if an object that only follows its users is still in use. An object with a
+     * Placement of its own goes where that says.
+     */
+    boolean isDependencyInUse(ResourceKey key) {
+        var objects = desiredState.templates();
+        return facts.usedObjects().contains(key)
+                && objects.apply(key)
+                        .filter(template ->
+                                objects.apply(Placement.key(WorkloadRef.of(template))).isEmpty())
+                        .isPresent();
     }
 
     ApplyContext withLiveObject(ResourceKey key, Optional<Document> live) {

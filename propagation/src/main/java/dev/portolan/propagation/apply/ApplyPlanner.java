@@ -290,7 +290,7 @@ final class ApplyPlanner {
         if (key.type().equals(ResourceType.VOLUMES) && hasTemplate) {
             return Optional.of("keeps its data until the volume is deleted from the federation");
         }
-        if (hasTemplate && context.facts().usedObjects().contains(key)) {
+        if (context.isDependencyInUse(key)) {
             return Optional.of(IN_USE);
         }
         if (!DesiredObject.isWorkload(key.type())

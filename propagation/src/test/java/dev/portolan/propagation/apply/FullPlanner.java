@@ -371,8 +371,7 @@ final class FullPlanner {
                 && input.context().desiredState().templateExists(key)) {
             return Optional.of("keeps its data until the volume is deleted from the federation");
         }
-        if (input.context().desiredState().templateExists(key)
-                && input.context().facts().usedObjects().contains(key)) {
+        if (input.context().isDependencyInUse(key)) {
             return Optional.of(ApplyPlanner.IN_USE);
         }
         if (!DesiredObject.isWorkload(key.type())
