@@ -117,12 +117,11 @@ final class GarbageCollector implements Reconciler<ResourceKey>, OwnerGraph {
 
     @Override
     public ReconcileResult reconcile(ResourceKey key) {
-        // The index may lack dependents of an object that is newer. Its event queues it again.
         boolean done =
                 store.get(key, ReadConsistency.LOCAL)
                         .filter(object ->
                                 !object.isDerived() && !key.type().equals(ResourceType.PLACEMENTS))
-                        .filter(object -> !object.revision().isAfter(indexedRevision))
+                        .filter(this::isIndexed)
                         .map(object -> perform(object, GarbageRules.decide(object, this)))
                         .orElse(true);
         return done ? ReconcileResult.DONE : ReconcileResult.RETRY;
@@ -164,9 +163,17 @@ final class GarbageCollector implements Reconciler<ResourceKey>, OwnerGraph {
     private Optional<OwnerState> find(
             ResourceKey key, OwnerReference reference, ReadConsistency level) {
         return store.get(key, level)
-                .map(StoredObject::content)
-                .filter(owner -> owner.uid().equals(reference.uid()))
-                .map(OwnerState::of);
+                .filter(owner -> owner.content().uid().equals(reference.uid()))
+                .map(owner ->
+                        isIndexed(owner) ? OwnerState.of(owner.content()) : OwnerState.PRESENT);
+    }
+
+    /**
+     * The index may lack the descendants of a newer object. That object's event queues it and its
+     * dependents again.
+     */
+    private boolean isIndexed(StoredObject object) {
+        return !object.revision().isAfter(indexedRevision);
     }
 
     private boolean perform(StoredObject object, GarbageAction action) {
