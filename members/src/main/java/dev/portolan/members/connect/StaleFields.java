@@ -7,12 +7,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.workload.ImageReference;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 /**
  * The fields of a live object that must go when a manifest is applied: the other branch of a union,
@@ -27,7 +27,6 @@ import java.util.regex.Pattern;
 final class StaleFields {
     private static final List<String> HANDLERS =
             List.of("exec", "httpGet", "tcpSocket", "grpc", "sleep");
-    private static final Pattern LATEST_IMAGE = Pattern.compile("(.*/)?[^/:@]*(:latest(@.*)?)?");
 
     /** The fields that contradict the manifest. They go whoever owns them. */
     private final List<AppliedField> branches = new ArrayList<>();
@@ -117,7 +116,7 @@ final class StaleFields {
         checkDefault(
                 container,
                 "imagePullPolicy",
-                spec -> LATEST_IMAGE.matcher(spec.path("image").asText()).matches());
+                spec -> ImageReference.meansLatest(spec.path("image").asText()));
         for (String probe : List.of("livenessProbe", "readinessProbe", "startupProbe")) {
             checkUnion(container.field(probe), HANDLERS);
         }

@@ -9,6 +9,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.DuplicateEntries;
 import dev.portolan.model.workload.PlaceholderClusterIp;
+import dev.portolan.model.workload.PodTemplatePaths;
 import dev.portolan.model.workload.RolloutHistory;
 
 import java.nio.charset.StandardCharsets;
@@ -51,9 +52,6 @@ public final class TemplateSanitizer {
                     "batch.kubernetes.io/controller-uid",
                     "batch.kubernetes.io/job-name");
 
-    private static final List<String> POD_SPECS =
-            List.of("/spec", "/spec/template/spec", "/spec/jobTemplate/spec/template/spec");
-
     private TemplateSanitizer() {}
 
     public static Document sanitize(Document template) {
@@ -77,9 +75,9 @@ public final class TemplateSanitizer {
                 removeAll(metadata, "annotations", PropagationAnnotations.ALL);
                 removeAll(metadata, "annotations", Set.of(ManagedMetadata.KEEP_FOR));
             }
-            if (!apiVersion.contains(".")) {
-                POD_SPECS.forEach(path -> DuplicateEntries.removeRedundant(root.at(path)));
-            }
+            PodTemplatePaths.of(template)
+                    .ifPresent(
+                            path -> DuplicateEntries.removeRedundant(root.at(path).path("spec")));
             if (apiVersion.startsWith(ResourceType.CLUSTER_ROLES.group() + "/")
                     && root.hasNonNull("aggregationRule")) {
                 // The member aggregates its own roles.

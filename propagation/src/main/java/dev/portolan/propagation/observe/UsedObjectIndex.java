@@ -1,5 +1,6 @@
 package dev.portolan.propagation.observe;
 
+import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Splitter;
 import com.google.common.collect.HashMultiset;
@@ -13,6 +14,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.JobOutcome;
 import dev.portolan.model.workload.ObjectReferences;
+import dev.portolan.model.workload.PodTemplatePaths;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -32,17 +34,7 @@ final class UsedObjectIndex {
      */
     private static final String CACHED_FIELD = "uses";
 
-    private static final String TEMPLATE = "/spec/template/spec";
-    private static final Map<ResourceType, String> POD_SPECS =
-            Map.ofEntries(
-                    Map.entry(ResourceType.PODS, "/spec"),
-                    Map.entry(ResourceType.DEPLOYMENTS, TEMPLATE),
-                    Map.entry(ResourceType.REPLICA_SETS, TEMPLATE),
-                    Map.entry(ResourceType.STATEFUL_SETS, TEMPLATE),
-                    Map.entry(ResourceType.DAEMON_SETS, TEMPLATE),
-                    Map.entry(ResourceType.JOBS, TEMPLATE),
-                    Map.entry(ResourceType.CRON_JOBS, "/spec/jobTemplate" + TEMPLATE),
-                    Map.entry(ResourceType.CONTROLLER_REVISIONS, "/data" + TEMPLATE));
+    private static final JsonPointer REVISION_TEMPLATE = JsonPointer.compile("/data/spec/template");
 
     /** Nearly every pod names these objects, which Kubernetes maintains itself. */
     private static final Set<String> BUILT_IN =
@@ -83,7 +75,7 @@ final class UsedObjectIndex {
 
     private static String referencesOf(ResourceKey user, Document object) {
         ResourceType type = user.type();
-        if (POD_SPECS.containsKey(type)) {
+        if (templatePath(type).isPresent()) {
             return object.optionalText(CACHED_FIELD)
                     .orElseGet(() -> encode(inPodSpec(type, object)));
         }
@@ -103,10 +95,18 @@ final class UsedObjectIndex {
 
     private static Set<ResourceKey> inPodSpec(ResourceType type, Document object) {
         boolean hasFinished = JobOutcome.appliesTo(type) && JobOutcome.of(object).isPresent();
-        return POD_SPECS.containsKey(type) && !hasFinished
-                ? ObjectReferences.inPodSpec(
-                        object.node().at(POD_SPECS.get(type)), object.namespace())
-                : Set.of();
+        return templatePath(type)
+                .filter(_ -> !hasFinished)
+                .<Set<ResourceKey>>map(path ->
+                        ObjectReferences.inPodSpec(
+                                object.node().at(path).path("spec"), object.namespace()))
+                .orElse(Set.of());
+    }
+
+    private static Optional<JsonPointer> templatePath(ResourceType type) {
+        return type.equals(ResourceType.CONTROLLER_REVISIONS)
+                ? Optional.of(REVISION_TEMPLATE)
+                : PodTemplatePaths.of(type);
     }
 
     /** Kubernetes does not validate every reference, so a name may have a space. */

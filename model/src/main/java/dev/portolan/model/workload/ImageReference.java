@@ -1,10 +1,10 @@
-package dev.portolan.api.defaults;
+package dev.portolan.model.workload;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The part of the grammar of container image references that decides the default pull policy. */
-final class ImageReference {
+public final class ImageReference {
     private static final int MAX_LENGTH = 512;
     private static final int MAX_NAME_LENGTH = 255;
     private static final Pattern REFERENCE =
@@ -17,7 +17,7 @@ final class ImageReference {
     /**
      * Returns true for a valid reference with the tag {@code latest}, or without tag and digest.
      */
-    static boolean meansLatest(String image) {
+    public static boolean meansLatest(String image) {
         Matcher reference = REFERENCE.matcher(image);
         if (image.length() > MAX_LENGTH
                 || !reference.matches()

@@ -1,0 +1,40 @@
+package dev.portolan.members.connect;
+
+import static dev.portolan.members.MemberTestManifests.json;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.resource.Document;
+
+import org.junit.jupiter.api.Test;
+
+class PlaceholdersTest {
+    @Test
+    void omitsOnlyTheEmptyValuesThatAnotherManagerHasFilled() {
+        Document manifest =
+                json("{'apiVersion': 'v1', 'data': {'filled': '', 'emptied': '', 'edited': 'a'}}");
+        Document live =
+                json(
+                        """
+                        {'data': {'filled': 'x', 'emptied': 'x', 'edited': 'x'},
+                         'metadata': {'managedFields': [
+                           {'manager': 'issuer', 'fieldsV1': {'f:data': {'f:filled': {}, 'f:edited': {}}}},
+                           {'manager': '%s', 'fieldsV1': {'f:data': {'f:emptied': {}}}}]}}
+                        """
+                                .formatted(ManagedMetadata.FIELD_MANAGER));
+
+        assertThat(Placeholders.omitFilled(manifest, live))
+                .isEqualTo(json("{'apiVersion': 'v1', 'data': {'emptied': '', 'edited': 'a'}}"));
+    }
+
+    @Test
+    void anEmptyFieldOfASpecIsAPlaceholderOnlyInACustomKind() {
+        String manifest = "{'apiVersion': '%s', 'spec': {'class': ''}}";
+        Document live = json("{'spec': {'class': 'fast'}}");
+
+        assertThat(Placeholders.filledPaths(json(manifest.formatted("example.com/v1")), live))
+                .containsExactly("spec.class");
+        assertThat(Placeholders.filledPaths(json(manifest.formatted("v1")), live)).isEmpty();
+    }
+}
