@@ -35,7 +35,7 @@ public record MemberFacts(
         syncedTypes = Set.copyOf(syncedTypes);
         unwatchableTypes = Map.copyOf(unwatchableTypes);
         autoscalers = PersistentMap.copyOf(autoscalers);
-        adoptable = Map.copyOf(adoptable);
+        adoptable = PersistentMap.copyOf(adoptable);
         volumeClaims = Map.copyOf(volumeClaims);
         usedObjects = PersistentSet.copyOf(usedObjects);
     }

@@ -54,6 +54,7 @@ final class MemberViewUpdater {
     private final ClusterName member;
     private final FederationUid federation;
     private final ToIntFunction<List<Document>> readyLimit;
+    private final AdoptableIndex adoptable;
     private final PodIndex pods = new PodIndex();
     private final UsedObjectIndex usedObjects = new UsedObjectIndex();
     private final InventoryCollector inventory = new InventoryCollector();
@@ -91,6 +92,7 @@ final class MemberViewUpdater {
         this.member = member;
         this.federation = federation;
         this.readyLimit = readyLimit;
+        adoptable = new AdoptableIndex(federation);
     }
 
     /**
@@ -125,7 +127,7 @@ final class MemberViewUpdater {
                         next.snapshot(),
                         changed,
                         usedObjects.used(),
-                        federation);
+                        adoptable.replicas());
         return new MemberView.Observation(
                 inventory.collect(
                         next.snapshot(),
@@ -156,6 +158,7 @@ final class MemberViewUpdater {
         Optional<Document> after = input.snapshot().find(key);
         inventory.onChanged(key, before, after);
         usedObjects.onChanged(key, after);
+        adoptable.onChanged(key.type(), before, after);
         managedObjects.find(key).ifPresent(copy -> managedByUid.remove(copy.uid()));
         managedObjects = managedObjects.updated(key, input.snapshot().findManaged(key, federation));
         managedObjects.find(key).ifPresent(copy -> managedByUid.put(copy.uid(), key));
@@ -252,10 +255,7 @@ final class MemberViewUpdater {
      * foreign load, because the Placement that adopts them must be able to reserve their capacity.
      */
     private boolean isAdoptable(ResourceKey rootOwner) {
-        return input.snapshot()
-                .find(rootOwner)
-                .filter(workload -> MemberFactsReader.isAdoptable(workload, federation))
-                .isPresent();
+        return input.snapshot().find(rootOwner).filter(adoptable::isAdoptable).isPresent();
     }
 
     private static ResourceVector requestsOf(List<Document> pods) {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Builds {@code MemberCluster.status} from a member's view, the leader's in-memory observations of
@@ -27,6 +28,12 @@ import java.util.Set;
  * jitter change nothing, because each change is a write to the Raft log. Pure.
  */
 final class MemberClusterStatusBuilder {
+    /**
+     * Limits the size of a MemberCluster. Adopted workloads leave the list, so the remaining ones
+     * appear later.
+     */
+    private static final int MAX_ADOPTABLE = 5_000;
+
     private MemberClusterStatusBuilder() {}
 
     /** Returns the object with its new status, or empty if the status is unchanged. */
@@ -105,7 +112,7 @@ final class MemberClusterStatusBuilder {
                         : view.agentReport().agent().or(before::agent),
                 inventory.map(MemberInventory::nodePools).orElse(before.nodePools()),
                 view.observed()
-                        ? Optional.of(view.facts().adoptable())
+                        ? Optional.of(firstAdoptable(view))
                                 .filter(adoptable ->
                                         WorkloadAdoption.isAllowedBy(stored)
                                                 || !adoptable.isEmpty())
@@ -133,5 +140,11 @@ final class MemberClusterStatusBuilder {
         return view.agentReport().equals(AgentReport.EMPTY)
                 ? before.unreachable()
                 : view.agentReport().unreachable();
+    }
+
+    private static Map<String, Integer> firstAdoptable(MemberView view) {
+        return view.facts().adoptable().entrySet().stream()
+                .limit(MAX_ADOPTABLE)
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 }

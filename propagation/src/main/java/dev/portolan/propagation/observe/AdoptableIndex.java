@@ -1,0 +1,72 @@
+package dev.portolan.propagation.observe;
+
+import com.google.common.primitives.Ints;
+
+import dev.portolan.members.FederationUid;
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.cluster.WorkloadAdoption;
+import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.propagation.apply.DesiredObject;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The workloads in a member that this federation could take over: those that another federation
+ * applied, that the member offers with an annotation, or that have left {@link OrphanedPods}. Not
+ * thread-safe.
+ */
+final class AdoptableIndex {
+    private final FederationUid federation;
+    private final Map<String, Integer> workloads = new HashMap<>();
+    private final Map<String, Long> orphans = new HashMap<>();
+    private PersistentMap<String, Integer> replicas = PersistentMap.empty();
+
+    AdoptableIndex(FederationUid federation) {
+        this.federation = federation;
+    }
+
+    /** Returns the replica count by {@link WorkloadAdoption#id}. The result is immutable. */
+    Map<String, Integer> replicas() {
+        return replicas;
+    }
+
+    /** Follows a change of an object of any type. */
+    void onChanged(ResourceType type, Optional<Document> before, Optional<Document> after) {
+        if (DesiredObject.isWorkload(type) || type.equals(ResourceType.CRON_JOBS)) {
+            before.filter(this::isAdoptable).ifPresent(object -> count(object, -1));
+            after.filter(this::isAdoptable).ifPresent(object -> count(object, 1));
+        }
+    }
+
+    boolean isAdoptable(Document object) {
+        return (ManagedMetadata.isAdoptable(object, federation)
+                        && !object.has("metadata", "ownerReferences"))
+                || OrphanedPods.isOrphaning(object)
+                || OrphanedPods.formerOwner(object).isPresent();
+    }
+
+    private void count(Document object, int sign) {
+        int own = object.at("spec", "replicas").asInt(1);
+        Optional<String> formerOwner = OrphanedPods.formerOwner(object);
+        String id =
+                formerOwner.orElseGet(() ->
+                        WorkloadAdoption.id(object.namespace(), object.kind(), object.name()));
+        if (formerOwner.isPresent()) {
+            orphans.merge(id, (long) sign * own, Long::sum);
+            orphans.remove(id, 0L);
+        } else {
+            workloads.compute(id, (_, _) -> sign > 0 ? own : null);
+        }
+        replicas =
+                replicas.updated(
+                        id,
+                        Optional.ofNullable(workloads.get(id))
+                                .or(() ->
+                                        Optional.ofNullable(orphans.get(id))
+                                                .map(Ints::saturatedCast)));
+    }
+}
