@@ -1,12 +1,15 @@
 package dev.portolan.propagation.imports;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.hash.Hashing;
 
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.service.ServicePort;
 import dev.portolan.model.workload.ServiceRef;
+
+import java.nio.charset.StandardCharsets;
 
 /** The names and labels of the objects that represent an imported service in a member cluster. */
 public final class ImportNames {
@@ -18,7 +21,7 @@ public final class ImportNames {
 
     private static final String PREFIX = "portolan-import-";
     private static final int MAX_SERVICE_NAME_LENGTH = 63;
-    private static final int DIGEST_LENGTH = 8;
+    private static final int DIGEST_LENGTH = 16;
 
     private ImportNames() {}
 
@@ -31,7 +34,11 @@ public final class ImportNames {
         if (name.length() <= MAX_SERVICE_NAME_LENGTH) {
             return name;
         }
-        String digest = String.format("%08x", imported.hashCode());
+        String digest =
+                Hashing.sha256()
+                        .hashString(imported, StandardCharsets.UTF_8)
+                        .toString()
+                        .substring(0, DIGEST_LENGTH);
         return name.substring(0, MAX_SERVICE_NAME_LENGTH - DIGEST_LENGTH - 1) + "-" + digest;
     }
 

@@ -194,6 +194,9 @@ class ImportPlannerTest {
         assertThat(ImportNames.serviceName(longest))
                 .hasSize(63)
                 .isNotEqualTo(ImportNames.serviceName("a".repeat(62)));
+        assertThat(ImportNames.serviceName("a".repeat(60) + "an"))
+                .as("names with the same String hash")
+                .isNotEqualTo(ImportNames.serviceName("a".repeat(60) + "c0"));
     }
 
     @Test
