@@ -38,6 +38,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The reconciler of HorizontalPodAutoscalers and ScalingSchedules. It runs each object once in a
@@ -126,8 +127,11 @@ public final class AutoscalingLoop implements Reconciler<ResourceKey> {
             return ReconcileResult.after(period);
         }
         Instant now = ports.clock().instant();
+        // The index may not have the object's new target yet.
         List<String> rivals =
-                withTarget(targetOf(object)).stream()
+                Stream.concat(withTarget(targetOf(object)).stream(), Stream.of(key))
+                        .distinct()
+                        .limit(MAX_NAMED_RIVALS)
                         .map(rival -> rival.namespace() + "/" + rival.name())
                         .toList();
         if (key.type().equals(ResourceType.SCALING_SCHEDULES)) {

@@ -11,6 +11,8 @@ import dev.portolan.model.workload.WorkloadRef;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -64,5 +66,17 @@ public record ApplyContext(
 
     ApplyContext withLiveObject(ResourceKey key, Optional<Document> live) {
         return withLiveObjects(PersistentMap.copyOf(liveObjects).updated(key, live));
+    }
+
+    /**
+     * Returns the context in which some members count as running a workload, with no ready replica.
+     */
+    public ApplyContext assumingCopiesIn(List<ClusterName> members, ResourceKey workload) {
+        if (members.isEmpty()) {
+            return this;
+        }
+        var counts = new HashMap<>(replicaCounts.getOrDefault(workload, Map.of()));
+        members.forEach(member -> counts.putIfAbsent(member, new MemberReplicaCounts(0, 0)));
+        return withReplicaCounts(PersistentMap.copyOf(replicaCounts).with(workload, counts));
     }
 }

@@ -52,7 +52,15 @@ public final class ApplyStateMachine {
 
     public record Deleted() implements Result {}
 
-    public record Failed(String contentDigest, String message) implements Result {}
+    /**
+     * @param isInvalid whether the member's validation has refused the manifest
+     */
+    public record Failed(String contentDigest, String message, boolean isInvalid)
+            implements Result {
+        public Failed(String contentDigest, String message) {
+            this(contentDigest, message, false);
+        }
+    }
 
     /**
      * @param namespaceHolds the holds of all copies in the object's namespace
@@ -148,6 +156,27 @@ public final class ApplyStateMachine {
                 .map(message -> new Failed(ManagedMetadata.contentDigest(apply.body()), message));
     }
 
+    /**
+     * Returns true if a copy that cannot be updated must be deleted. It would be gone, had its
+     * template not been created again at once, as by {@code kubectl replace --force}. Volumes and
+     * copies that are to be kept are never replaced.
+     */
+    public static boolean needsReplacement(
+            CopyPlan.Apply apply, Result result, ApplyContext context) {
+        ResourceKey key = apply.key();
+        DesiredObject desired = context.desiredState().byKey().get(key);
+        Document copy = apply.cached().orElse(null);
+        return result instanceof Failed failed
+                && failed.isInvalid()
+                && desired != null
+                && copy != null
+                && desired.isNewerThan(copy)
+                && KeepMark.appliesTo(key)
+                && KeepMark.of(copy).isEmpty()
+                && !Set.of(ResourceType.VOLUME_CLAIMS, ResourceType.VOLUMES).contains(key.type())
+                && !ClaimRetention.forbidsDelete(key, copy, context);
+    }
+
     /** Returns the state after a write. */
     public CopyState record(CopyState state, Result result, Instant now) {
         return switch (result) {
@@ -172,7 +201,7 @@ public final class ApplyStateMachine {
             }
             case Deleted() ->
                     written(state, Optional.empty(), Optional.empty(), Optional.empty(), now);
-            case Failed(String contentDigest, String message) -> {
+            case Failed(String contentDigest, String message, _) -> {
                 int attempts =
                         state.failure()
                                         .filter(last -> last.contentDigest().equals(contentDigest))

@@ -182,7 +182,7 @@ public record DesiredObject(
      * Returns true if the pods mount PersistentVolumeClaims, so that a move must stop the old copy
      * before it starts the new one.
      */
-    boolean hasSingleWriter() {
+    public boolean hasSingleWriter() {
         Document content = template.content();
         if (custom.filter(CustomWorkload::mountsClaims).isPresent()
                 || overrides.mayAddClaims()

@@ -6,6 +6,8 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.workload.ObjectReferences;
+import dev.portolan.model.workload.PodTemplatePaths;
 
 import java.util.List;
 import java.util.Optional;
@@ -79,7 +81,36 @@ public final class KeepMark {
                         .toList();
         return !owners.isEmpty()
                 && (!context.desiredState().templateExists(key)
-                        || owners.stream().anyMatch(owner -> isAbandoned(owner, key, context)));
+                        || owners.stream()
+                                .anyMatch(owner ->
+                                        isAbandoned(owner, key, context)
+                                                || (isPullSecret(key, copy)
+                                                        && hasLostServiceAccount(
+                                                                owner, key, context))));
+    }
+
+    private static boolean isPullSecret(ResourceKey key, Document copy) {
+        return key.type().equals(ResourceType.SECRETS)
+                && copy.text("type").startsWith("kubernetes.io/docker");
+    }
+
+    /**
+     * The released copy of a deleted ServiceAccount still names Secrets that no Placement lists.
+     */
+    private static boolean hasLostServiceAccount(
+            String owner, ResourceKey copy, ApplyContext context) {
+        return keyOf(owner, copy)
+                .filter(context::isPlacedHere)
+                .flatMap(context.desiredState().templates())
+                .stream()
+                .flatMap(workload ->
+                        ObjectReferences.inPodSpec(
+                                PodTemplatePaths.templateOf(workload.content()).path("spec"),
+                                copy.namespace())
+                                .stream())
+                .anyMatch(key ->
+                        key.type().equals(ResourceType.SERVICE_ACCOUNTS)
+                                && !context.desiredState().templateExists(key));
     }
 
     /** Returns true if a mark names an owner for which no Placement asks to keep the copy now. */

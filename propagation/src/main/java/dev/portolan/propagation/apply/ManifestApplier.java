@@ -8,7 +8,6 @@ import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.ResourceType;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,7 +15,6 @@ import org.slf4j.event.Level;
 
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -51,40 +49,13 @@ public record ManifestApplier(
                                     ? send(apply, context)
                                     : patch(apply, context.member()));
         } catch (RuntimeException e) {
-            if (e instanceof MemberException refusal
-                    && refusal.reason() == MemberException.Reason.INVALID
-                    && replacesDeletedTemplate(apply, context)) {
-                LOG.info(
-                        "event=replacing member={} object=\"{}\" why=\"its template was deleted and"
-                                + " created again\"",
-                        context.member(),
-                        apply.key());
-                return delete(apply.key(), context);
-            }
             String rules = apply.body().text("metadata", "annotations", ManagedMetadata.OVERRIDES);
             return new ApplyStateMachine.Failed(
                     ManagedMetadata.contentDigest(apply.body()),
-                    e.getMessage()
-                            + (rules.isEmpty() ? "" : " (with the overrides " + rules + ")"));
+                    e.getMessage() + (rules.isEmpty() ? "" : " (with the overrides " + rules + ")"),
+                    e instanceof MemberException refusal
+                            && refusal.reason() == MemberException.Reason.INVALID);
         }
-    }
-
-    /**
-     * Returns true if the copy would be gone, had its template not been created again at once, as
-     * by {@code kubectl replace --force}. Volumes and copies that are to be kept do not count.
-     */
-    private static boolean replacesDeletedTemplate(CopyPlan.Apply apply, ApplyContext context) {
-        ResourceKey key = apply.key();
-        DesiredObject desired = context.desiredState().byKey().get(key);
-        return desired != null
-                && KeepMark.appliesTo(key)
-                && !Set.of(ResourceType.VOLUME_CLAIMS, ResourceType.VOLUMES).contains(key.type())
-                && apply.cached()
-                        .filter(copy ->
-                                desired.isNewerThan(copy)
-                                        && KeepMark.of(copy).isEmpty()
-                                        && !ClaimRetention.forbidsDelete(key, copy, context))
-                        .isPresent();
     }
 
     private ApplyStateMachine.Result send(CopyPlan.Apply apply, ApplyContext context) {

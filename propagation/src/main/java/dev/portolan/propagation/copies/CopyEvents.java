@@ -37,6 +37,21 @@ record CopyEvents(LeaderContext leader) {
         }
     }
 
+    void onReplacing(CopyKey copy) {
+        String why =
+                "its template was deleted and created again, and the member refuses the update";
+        LOG.info(
+                "event=replacing member={} object=\"{}\" why=\"{}\"",
+                copy.member(),
+                copy.object(),
+                why);
+        leader.recordOnCopy(
+                copy,
+                EventSink.Severity.Normal,
+                "Replacing",
+                "the copy in %s is replaced: %s".formatted(copy.member(), why));
+    }
+
     void onChanged(CopyKey copy, CopyState before, CopyState after) {
         ifNew(
                 before,

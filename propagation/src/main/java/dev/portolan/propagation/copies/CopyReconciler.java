@@ -5,7 +5,6 @@ import com.google.common.collect.Maps;
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore.Subscription;
 import dev.portolan.propagation.apply.ApplyContext;
 import dev.portolan.propagation.apply.ApplyStateMachine;
@@ -19,6 +18,7 @@ import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberView;
 import dev.portolan.propagation.observe.ViewChange;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +28,8 @@ import java.util.function.Function;
 
 /** Brings one object in one member to its desired state, and publishes why it cannot. */
 public final class CopyReconciler implements Reconciler<CopyKey> {
+    private static final Duration UNOBSERVED_RECHECK = Duration.ofSeconds(1);
+
     private final LeaderContext leader;
     private final CopyWriter writer;
     private final Function<Consumer<ClusterName>, Subscription> connections;
@@ -105,7 +107,9 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
     }
 
     private ReconcileResult reconcile(CopyKey key, Member member, MemberCopies.Attempt attempt) {
-        ApplyContext context = contextOf(attempt);
+        List<ClusterName> unobserved =
+                FormerMembers.unobserved(key.object(), attempt.snapshot(), leader.views()::view);
+        ApplyContext context = contextOf(attempt).assumingCopiesIn(unobserved, key.object());
         ApplyStateMachine stateMachine = member.stateMachine();
         CopyState state;
         try {
@@ -122,7 +126,10 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
                     return ReconcileResult.DONE;
                 }
                 ApplyStateMachine.Result result =
-                        write(key.object(), step.plan(), context, member.copies());
+                        step.plan()
+                                .apply()
+                                .map(apply -> apply(key, apply, context, member.copies()))
+                                .orElseGet(() -> writer.delete(key.object(), context));
                 events.onWritten(key, result);
                 state = stateMachine.record(state, result, leader.clock().instant());
             }
@@ -131,6 +138,9 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
             throw e;
         }
         finish(key, member, attempt, state);
+        if (!unobserved.isEmpty() && state.waiting().isPresent()) {
+            return ReconcileResult.after(UNOBSERVED_RECHECK);
+        }
         return stateMachine
                 .delayAfter(key.object(), state, context, leader.clock().instant())
                 .map(ReconcileResult::after)
@@ -152,13 +162,16 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
                 attempt.snapshot().controls());
     }
 
-    private ApplyStateMachine.Result write(
-            ResourceKey key, CopyPlan plan, ApplyContext context, MemberCopies copies) {
-        return plan.apply()
-                .map(apply ->
-                        ApplyStateMachine.checkPrerequisites(apply, context, copies::failureOf)
-                                .orElseGet(() -> writer.apply(apply, context)))
-                .orElseGet(() -> writer.delete(key, context));
+    private ApplyStateMachine.Result apply(
+            CopyKey key, CopyPlan.Apply apply, ApplyContext context, MemberCopies copies) {
+        ApplyStateMachine.Result result =
+                ApplyStateMachine.checkPrerequisites(apply, context, copies::failureOf)
+                        .orElseGet(() -> writer.apply(apply, context));
+        if (!ApplyStateMachine.needsReplacement(apply, result, context)) {
+            return result;
+        }
+        events.onReplacing(key);
+        return writer.delete(key.object(), context);
     }
 
     private void finish(CopyKey key, Member member, MemberCopies.Attempt attempt, CopyState state) {

@@ -14,6 +14,7 @@ import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.propagation.apply.ControlSettings;
 import dev.portolan.propagation.apply.KeptDeletions;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -69,13 +70,20 @@ public final class FederationFeed {
         private PersistentMap<ResourceKey, StoredObject> objects = PersistentMap.empty();
 
         /**
-         * The deletions before the first list. They are read after it, so that none falls between
-         * the two.
+         * The source of the deletions before the first list. Its watch may deliver them after that
+         * list.
          */
-        private Optional<KeptDeletions> earlier;
+        private final KeptDeletions earlier;
+
+        private PersistentMap<ResourceKey, StoredObject> merged = PersistentMap.empty();
 
         Indexer(KeptDeletions earlier) {
-            this.earlier = Optional.of(earlier);
+            this.earlier = earlier;
+        }
+
+        @Override
+        public List<ResourceStore.Subscription> subscribe(Consumer<ResourceKey> enqueue) {
+            return List.of(earlier.subscribe(_ -> enqueue.accept(ALL)));
         }
 
         @Override
@@ -114,13 +122,14 @@ public final class FederationFeed {
             PersistentMap<ResourceKey, StoredObject> stored;
             PersistentMap<ResourceKey, StoredObject> deleted;
             synchronized (this) {
-                earlier.stream()
-                        .flatMap(known -> known.objects().values().stream())
+                PersistentMap<ResourceKey, StoredObject> known = earlier.objects();
+                PersistentMap.changedKeys(merged, known).stream()
+                        .flatMap(key -> known.find(key).stream())
                         .filter(object ->
                                 !objects.containsKey(object.key())
                                         && !deletions.objects().containsKey(object.key()))
                         .forEach(deletions::remember);
-                earlier = Optional.empty();
+                merged = known;
                 stored = objects;
                 deleted = deletions.objects();
             }

@@ -100,7 +100,7 @@ public record FederationSnapshot(
         return new FederationIndex().update(PersistentMap.copyOf(objects), PersistentMap.empty());
     }
 
-    static boolean includes(ResourceType type) {
+    public static boolean includes(ResourceType type) {
         return !type.equals(ResourceType.EVENTS);
     }
 

@@ -143,8 +143,9 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
         watch(InventoryCollector.STORAGE_CAPACITIES, Map.of(), SyncRequirement.OPTIONAL);
         // Without this list, an apply would reset the replicas of every autoscaled workload.
         watch(ResourceType.AUTOSCALERS, Map.of(), SyncRequirement.UNLESS_DENIED);
-        watch(ResourceType.CRON_JOBS, Map.of(), SyncRequirement.OPTIONAL);
-        watch(ResourceType.CONTROLLER_REVISIONS, Map.of(), SyncRequirement.OPTIONAL);
+        // Without these, the objects that they use or leave behind would be deleted.
+        watch(ResourceType.CRON_JOBS, Map.of(), SyncRequirement.UNLESS_DENIED);
+        watch(ResourceType.CONTROLLER_REVISIONS, Map.of(), SyncRequirement.UNLESS_DENIED);
         // The claims that a StatefulSet creates lack the federation label, so watch all claims.
         watch(ResourceType.VOLUME_CLAIMS, Map.of(), SyncRequirement.OPTIONAL);
         // A property that another tool has set must be seen, so that it is left alone.

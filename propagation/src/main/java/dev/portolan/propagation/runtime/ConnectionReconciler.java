@@ -5,12 +5,12 @@ import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.members.connect.MemberConnectionRegistry;
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.propagation.apply.KeptDeletions;
+import dev.portolan.propagation.desired.FederationSnapshot;
 
 import java.util.List;
 import java.util.Map;
@@ -21,9 +21,9 @@ import java.util.function.Consumer;
  * and the recent deletions.
  */
 final class ConnectionReconciler implements Reconciler<ClusterName> {
-    private final ResourceStore store;
+
     private final MemberConnectionRegistry connections;
-    private final KeptDeletions deletions;
+    private final Consumer<WatchEvent> deletions;
 
     /** The name and the Secret of each member. */
     private final Informer<Map.Entry<String, ResourceKey>> members =
@@ -34,11 +34,10 @@ final class ConnectionReconciler implements Reconciler<ClusterName> {
     private final Informer<Map.Entry<String, ResourceKey>>.Index<ResourceKey> bySecret =
             members.indexBy(Map.Entry::getValue);
 
-    ConnectionReconciler(
-            ResourceStore store, MemberConnectionRegistry connections, KeptDeletions deletions) {
-        this.store = store;
+    ConnectionReconciler(MemberConnectionRegistry connections, KeptDeletions deletions) {
+
         this.connections = connections;
-        this.deletions = deletions;
+        this.deletions = deletions.newObserver();
     }
 
     @Override
@@ -55,8 +54,10 @@ final class ConnectionReconciler implements Reconciler<ClusterName> {
 
     @Override
     public void observe(WatchEvent event, Consumer<ClusterName> enqueue) {
-        deletions.onStoreEvent(event, key -> store.get(key, ReadConsistency.LOCAL));
         ResourceKey key = event.object().key();
+        if (FederationSnapshot.includes(key.type())) {
+            deletions.accept(event);
+        }
         if (key.type().equals(ResourceType.SECRETS)) {
             bySecret.get(key)
                     .forEach(member -> ClusterName.tryParse(member.getKey()).ifPresent(enqueue));

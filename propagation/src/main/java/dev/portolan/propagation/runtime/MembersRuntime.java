@@ -105,9 +105,7 @@ public final class MembersRuntime implements AutoCloseable {
         identities = new ClusterIdentities(store);
         leadership.onChange(this::forgetEndedTerms);
         Controller<ClusterName> connector =
-                ofMembers(
-                        "connections",
-                        _ -> new ConnectionReconciler(store, connections, deletions));
+                ofMembers("connections", _ -> new ConnectionReconciler(connections, deletions));
         connecting = ControllerRuntime.start(ports.onEveryNode(), List.of(connector));
         controllers = ControllerRuntime.start(ports, leaderControllers(limitedStore, writes));
     }

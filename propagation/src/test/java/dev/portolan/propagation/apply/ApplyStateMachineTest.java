@@ -17,6 +17,8 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -188,6 +190,25 @@ class ApplyStateMachineTest {
 
         assertThat(reconcile(key, staleContext, 100)).isEmpty();
         assertThat(reconcile(key, staleContext, 5_000)).isPresent();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true, true", "true, false, false", "false, true, false"})
+    void replacesOnlyTheCopyOfADeletedTemplateThatCannotBeUpdated(
+            boolean isRecreated, boolean isInvalid, boolean replaces) {
+        Document copy =
+                isRecreated
+                        ? new DesiredObject(stored(SETTINGS.type(), template, 1), 0, Map.of(FRA, 0))
+                                .render(new StorageClassMap(Map.of()), "", 0, FEDERATION)
+                        : manifest();
+        var update = new CopyPlan.Apply(SETTINGS, manifest(), "changed", Optional.of(copy), false);
+
+        assertThat(
+                        ApplyStateMachine.needsReplacement(
+                                update,
+                                new ApplyStateMachine.Failed("", "no", isInvalid),
+                                context()))
+                .isEqualTo(replaces);
     }
 
     private Document manifest() {

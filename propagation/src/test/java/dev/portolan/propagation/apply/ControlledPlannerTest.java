@@ -263,6 +263,34 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
                 .isEqualTo("9");
     }
 
+    @Test
+    void keepsThePullSecretOfADeletedServiceAccount() {
+        policy(KEEP);
+        put(
+                ResourceType.DEPLOYMENTS,
+                deployment("web", 1)
+                        .edit(root ->
+                                root.withObject("/spec/template/spec")
+                                        .put("serviceAccountName", "puller")));
+        put(
+                ResourceType.SERVICE_ACCOUNTS,
+                json("{'metadata': {'namespace': 'shop', 'name': 'puller'}}"));
+        Document secret =
+                json(
+                        "{'metadata': {'namespace': 'shop', 'name': 'registry'}, 'type':"
+                                + " 'kubernetes.io/dockerconfigjson'}");
+        put(ResourceType.SECRETS, secret);
+        ResourceKey registry = key(ResourceType.SECRETS, "registry");
+        liveObjects.put(registry, KeepMark.addTo(secret, "deployments.apps/web"));
+        assertThat(writes())
+                .as("if the account no longer names it")
+                .containsEntry(registry, "DELETE");
+
+        delete(key(ResourceType.SERVICE_ACCOUNTS, "puller"));
+
+        assertThat(writes()).containsEntry(registry, "RELEASE");
+    }
+
     private Map<ResourceKey, String> writes() {
         ApplyPlan plan = revisedPlan();
         Map<ResourceKey, String> writes = new HashMap<>();

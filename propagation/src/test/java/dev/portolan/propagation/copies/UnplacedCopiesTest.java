@@ -14,6 +14,8 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.workload.OrphanFinalizer;
 import dev.portolan.propagation.apply.KeptDeletions;
@@ -24,8 +26,11 @@ import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Tests when the copies of a Deployment and its ConfigMap go, once no Placement lists them. */
 class UnplacedCopiesTest {
@@ -115,6 +120,39 @@ class UnplacedCopiesTest {
 
         assertThat(member.keys()).doesNotContain(WEB);
         assertThat(ObjectFields.finalizers(template())).containsExactly("orphan");
+    }
+
+    @Test
+    void aNewLeaderKeepsTheCopiesWhoseDeletionItsWatchDeliversLate() {
+        var _ =
+                store.write(
+                        new Write.Update(
+                                WEB,
+                                template()
+                                        .edit(root ->
+                                                root.withObject("/metadata/annotations")
+                                                        .put("portolan.dev/on-delete", "Keep")),
+                                Optional.empty()));
+        List<StoredObject> objects =
+                Stream.of(PLACEMENT, WEB)
+                        .map(key -> store.get(key, ReadConsistency.LOCAL).orElseThrow())
+                        .toList();
+        objects.forEach(object -> store.write(Write.delete(object.key(), object.revision())));
+        var deletions = new KeptDeletions();
+        var next = new ModelFederation(store, Map.of(FRA, member), deletions, Instant.EPOCH);
+        next.stalledWatches.add(FRA);
+        next.advance(Duration.ZERO);
+
+        Consumer<WatchEvent> watch = deletions.newObserver();
+        for (WatchEvent.Type type : List.of(WatchEvent.Type.ADDED, WatchEvent.Type.DELETED)) {
+            objects.forEach(object ->
+                    watch.accept(
+                            new WatchEvent(type, object.revision(), object, Optional.empty())));
+        }
+        next.stalledWatches.clear();
+        next.advance(Duration.ZERO);
+
+        assertThat(next.writes).contains("fra: RELEASE " + WEB);
     }
 
     private Document template() {

@@ -1,0 +1,61 @@
+package dev.portolan.propagation.copies;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.workload.JobOutcome;
+import dev.portolan.propagation.apply.DesiredObject;
+import dev.portolan.propagation.desired.FederationSnapshot;
+import dev.portolan.propagation.observe.MemberView;
+
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Finds the members that may still run a workload, although this leader has not seen them yet. A
+ * Job or a writer to volumes must not start elsewhere until it has. Pure.
+ */
+final class FormerMembers {
+    private FormerMembers() {}
+
+    /** Returns none for a workload that may run twice, or whose volumes are fenced. */
+    static List<ClusterName> unobserved(
+            ResourceKey key, FederationSnapshot snapshot, Function<ClusterName, MemberView> views) {
+        DesiredObject desired = snapshot.desired(key).orElse(null);
+        if (desired == null
+                || !desired.isWorkload()
+                || desired.isProtected()
+                || !(JobOutcome.appliesTo(key.type()) || desired.hasSingleWriter())) {
+            return List.of();
+        }
+        return snapshot.placementOf(key).stream()
+                .flatMap(placement -> mentionedIn(placement.status()))
+                .distinct()
+                .filter(name -> !desired.shares().containsKey(name))
+                .filter(name ->
+                        snapshot.members()
+                                .find(name)
+                                .filter(member -> isUnobserved(member.cluster(), views.apply(name)))
+                                .isPresent())
+                .toList();
+    }
+
+    private static Stream<ClusterName> mentionedIn(Placement.Status status) {
+        return Stream.concat(
+                status.clusters().stream().map(Placement.ClusterStatus::cluster),
+                status.history().stream()
+                        .flatMap(decision -> decision.clusters().stream())
+                        .map(ClusterReplicas::cluster));
+    }
+
+    /** The stored condition holds until this leader has probed the member. */
+    private static boolean isUnobserved(MemberCluster stored, MemberView view) {
+        return view.health()
+                .ready()
+                .map(ready -> ready && !view.observed())
+                .orElseGet(stored::isReady);
+    }
+}
