@@ -21,6 +21,7 @@ import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.resource.Write;
@@ -61,6 +62,15 @@ public final class RebalanceController implements Reconciler<ResourceKey> {
     private final RebalancePreview planner;
     private final InstantSource clock;
     private final Term term;
+
+    /**
+     * @param plannedAt the revision after which a change of a workload makes its moves outdated
+     */
+    private record Wave(String rebalance, Revision plannedAt, Instant now) {
+        boolean knows(StoredObject object) {
+            return !object.revision().isAfter(plannedAt);
+        }
+    }
 
     private RebalanceController(
             ResourceStore store,
@@ -111,6 +121,7 @@ public final class RebalanceController implements Reconciler<ResourceKey> {
 
     private ReconcileResult advance(StoredObject object) {
         Instant now = clock.instant();
+        Revision plannedAt = store.revision();
         Rebalance rebalance = Rebalance.read(object.content());
         Optional<Transition> transition =
                 RebalanceStateMachine.next(rebalance, this::findPlacement, planner::propose, now);
@@ -121,7 +132,18 @@ public final class RebalanceController implements Reconciler<ResourceKey> {
                     transition.get().status().phase(),
                     transition.get().status().waves(),
                     transition.get().status().message());
-            applyWave(transition.get().moves(), object.key().name(), now);
+            List<ReplicaMove> failed =
+                    applyWave(
+                            transition.get().moves(),
+                            new Wave(object.key().name(), plannedAt, now));
+            if (!failed.isEmpty()) {
+                store.get(object.key(), ReadConsistency.LINEARIZABLE)
+                        .ifPresent(written ->
+                                tryWriteStatus(
+                                        written,
+                                        RebalanceStateMachine.without(
+                                                transition.get().status(), failed)));
+            }
         }
         if (transition.isPresent() || rebalance.status().phase() == Rebalance.Phase.Running) {
             return ReconcileResult.after(STEP_INTERVAL);
@@ -156,20 +178,25 @@ public final class RebalanceController implements Reconciler<ResourceKey> {
                 instanceof WriteOutcome.Written;
     }
 
-    private void applyWave(List<ReplicaMove> moves, String rebalanceName, Instant now) {
+    /** Returns the moves that are outdated, or whose commit was refused. */
+    private List<ReplicaMove> applyWave(List<ReplicaMove> moves, Wave wave) {
         Map<ResourceKey, List<ReplicaMove>> byPlacement = new LinkedHashMap<>();
         moves.forEach(move ->
                 byPlacement
                         .computeIfAbsent(Placement.key(move.workload()), key -> new ArrayList<>())
                         .add(move));
-        byPlacement.forEach((key, placementMoves) ->
-                store.get(key, ReadConsistency.LOCAL)
-                        .ifPresent(
-                                stored -> commitMoves(stored, placementMoves, rebalanceName, now)));
+        List<ReplicaMove> failed = new ArrayList<>();
+        byPlacement.forEach((key, own) -> {
+            Optional<StoredObject> stored =
+                    store.get(key, ReadConsistency.LOCAL).filter(wave::knows);
+            if (stored.isEmpty() || !commitMoves(stored.get(), own, wave)) {
+                failed.addAll(own);
+            }
+        });
+        return failed;
     }
 
-    private void commitMoves(
-            StoredObject stored, List<ReplicaMove> moves, String rebalanceName, Instant now) {
+    private boolean commitMoves(StoredObject stored, List<ReplicaMove> moves, Wave wave) {
         Placement placement = Placement.read(stored.content());
         Map<ClusterName, Integer> shares = new TreeMap<>();
         Map<ClusterName, Optional<ResourceVector>> requests = new TreeMap<>();
@@ -177,7 +204,7 @@ public final class RebalanceController implements Reconciler<ResourceKey> {
             shares.put(share.cluster(), share.replicas());
             requests.put(share.cluster(), share.request());
         }
-        StringBuilder reason = new StringBuilder("rebalance ").append(rebalanceName).append(":");
+        StringBuilder reason = new StringBuilder("rebalance ").append(wave.rebalance()).append(":");
         for (ReplicaMove move : moves) {
             move.from().ifPresent(from -> shares.merge(from, -move.replicas(), Integer::sum));
             shares.merge(move.to(), move.replicas(), Integer::sum);
@@ -188,7 +215,7 @@ public final class RebalanceController implements Reconciler<ResourceKey> {
         }
         reason.setLength(reason.length() - 1);
         if (shares.values().stream().anyMatch(replicas -> replicas < 0)) {
-            return; // The placement changed after the moves were proposed.
+            return false; // The placement changed after the moves were proposed.
         }
         List<ClusterReplicas> clusters =
                 shares.entrySet().stream()
@@ -199,11 +226,13 @@ public final class RebalanceController implements Reconciler<ResourceKey> {
                                         entry.getValue(),
                                         requests.getOrDefault(entry.getKey(), Optional.empty())))
                         .toList();
-        findTemplate(placement)
-                .ifPresent(template -> commit(stored, template, clusters, reason.toString(), now));
+        return findTemplate(placement)
+                .filter(wave::knows)
+                .map(template -> commit(stored, template, clusters, reason.toString(), wave.now()))
+                .orElse(false);
     }
 
-    private void commit(
+    private boolean commit(
             StoredObject stored,
             StoredObject template,
             List<ClusterReplicas> clusters,
@@ -222,7 +251,9 @@ public final class RebalanceController implements Reconciler<ResourceKey> {
                 "event=moved placement={} reason=\"{}\" outcome={}", stored.key(), reason, outcome);
         if (outcome instanceof PlanCommitter.Committed) {
             events.record(template, EventSink.Severity.Normal, "Moved", reason);
+            return true;
         }
+        return false;
     }
 
     private Optional<StoredObject> findTemplate(Placement placement) {

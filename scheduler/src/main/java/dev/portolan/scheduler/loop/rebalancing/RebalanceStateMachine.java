@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -111,6 +112,27 @@ final class RebalanceStateMachine {
 
     private static String qualifiedName(ResourceKey placement) {
         return placement.namespace() + "/" + placement.name();
+    }
+
+    /** Returns the status of a wave of which some moves were not made. */
+    static Status without(Status status, List<ReplicaMove> failed) {
+        int replicas = failed.stream().mapToInt(ReplicaMove::replicas).sum();
+        Set<String> names =
+                failed.stream()
+                        .map(move -> qualifiedName(Placement.key(move.workload())))
+                        .collect(Collectors.toSet());
+        return new Status(
+                status.phase(),
+                status.waves(),
+                status.moved() - replicas,
+                status.gain()
+                        - Math.round(failed.stream().mapToDouble(move -> move.gain().cost()).sum()),
+                status.moving().stream().filter(name -> !names.contains(name)).toList(),
+                status.since(),
+                status.message()
+                        + ", except "
+                        + replicas
+                        + " whose workload or target has changed");
     }
 
     private static Transition finish(Status status, Phase phase, String message, Instant now) {

@@ -169,6 +169,48 @@ final class RebalanceControllerTest {
                 .returns(1, Rebalance.Status::waves);
     }
 
+    @Test
+    void neitherMakesNorCountsTheMovesOfAWorkloadThatChangesDuringThePlanning() {
+        try (InMemoryStore store = new InMemoryStore()) {
+            var template = new ResourceKey(ResourceType.DEPLOYMENTS, SHOP, "web");
+            var moves = new ConcurrentLinkedQueue<>(List.of(move(1)));
+            RebalancePreview planner =
+                    _ -> {
+                        store.write(
+                                new Write.Update(
+                                        template, deployment("web", 3, "2"), Optional.empty()));
+                        return propose(moves.poll());
+                    };
+            store.write(Write.create(template, deployment("web", 3, "100m")));
+            store.write(Write.create(Placement.key(WEB), placement()));
+            store.write(
+                    Write.create(
+                            Rebalance.key("now"),
+                            Document.parse(
+                                    "{\"metadata\": {\"name\": \"now\"}, \"spec\": {\"replicas\":"
+                                            + " 2}}")));
+            EventSink sink = (_, _, _, _) -> {};
+
+            new VirtualTimeDriver(
+                            store,
+                            new Term(1),
+                            sink,
+                            List.of(
+                                    RebalanceController.of(
+                                            store,
+                                            new UncheckedPlanCommitter(store),
+                                            sink,
+                                            planner,
+                                            () -> Instant.EPOCH)))
+                    .advance(WAIT);
+
+            assertThat(replicasByCluster(store)).isEqualTo(Map.of(FRA, 3));
+            assertThat(status(store))
+                    .returns(Phase.Done, Rebalance.Status::phase)
+                    .returns(0, Rebalance.Status::moved);
+        }
+    }
+
     private static Optional<RebalanceStateMachine.Transition> next(
             Rebalance rebalance, Placement placement, Instant now) {
         return RebalanceStateMachine.next(
