@@ -12,7 +12,9 @@ import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Measures how far an assignment of replicas deviates from its policy: spread, division,
@@ -166,14 +168,12 @@ public final class RuleViolationCounter {
             return domains;
         }
         int[] inner = new int[domains.length];
-        for (int c = 0; c < inner.length; c++) {
-            int first = 0;
-            while (domains[first] != domains[c]
-                    || groupOf[level - 1][first] != groupOf[level - 1][c]) {
-                first++;
-            }
-            inner[c] = first;
-        }
+        Map<List<Integer>, Integer> firstOfGroup = new HashMap<>();
+        Arrays.setAll(
+                inner,
+                c ->
+                        firstOfGroup.computeIfAbsent(
+                                List.of(groupOf[level - 1][c], domains[c]), _ -> c));
         return inner;
     }
 

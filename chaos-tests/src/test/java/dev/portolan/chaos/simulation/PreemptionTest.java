@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
@@ -85,14 +86,21 @@ final class PreemptionTest {
                     harness.put(deployment("batch", 9, "900m", "low"));
                     harness.settle();
 
-                    harness.allowFullPreemption("batch");
                     for (int i = 0; i < 4; i++) {
+                        if (i == 3) {
+                            harness.allowFullPreemption("batch");
+                        }
                         harness.put(deployment("bank" + i, 1, "900m", "high"));
                         harness.settle();
                         assertThat(harness.replicasByCluster("bank" + i))
                                 .isEqualTo(Map.of("fra", 1));
                     }
                     assertThat(harness.replicasByCluster("batch")).isEmpty();
+                    assertThat(harness.placement("batch").status().history())
+                            .extracting(Placement.Decision::reason)
+                            .filteredOn(reason -> reason.contains(" preempted on "))
+                            .allMatch(reason -> reason.startsWith("1 "))
+                            .doesNotHaveDuplicates();
                 });
     }
 
@@ -116,7 +124,7 @@ final class PreemptionTest {
     }
 
     @Test
-    void preemptsLowestPriorityFirstAndRespectsDisruptionBudgets() {
+    void aDisplacedVictimExceedsABudgetByNoMoreThanItNeeds() {
         ScenarioHarness.run(harness -> {
             harness.join("fra", 8);
             harness.put(
@@ -128,13 +136,20 @@ final class PreemptionTest {
                             """));
             harness.put(deployment("batch", 3, "900m", "low"));
             harness.put(deployment("web", 5, "900m", "normal"));
-            harness.settle();
+            // The victims' decisions become older than any nomination.
+            IntStream.range(0, 3).forEach(_ -> harness.settle());
 
             harness.put(deployment("bank", 2, "900m", "high"));
             harness.settle();
             assertThat(harness.replicasByCluster("bank")).isEqualTo(Map.of("fra", 2));
-            assertThat(harness.replicasByCluster("batch")).isEqualTo(Map.of("fra", 2));
-            assertThat(harness.replicasByCluster("web")).isEqualTo(Map.of("fra", 4));
+            assertThat(harness.replicasByCluster("batch")).isEqualTo(Map.of("fra", 1));
+            assertThat(harness.replicasByCluster("web")).isEqualTo(Map.of("fra", 5));
+            assertThat(harness.placement("batch").status().history())
+                    .extracting(decision -> decision.reason().replaceFirst(",.*", ""))
+                    .filteredOn(reason -> reason.contains(" preempted on "))
+                    .containsExactlyInAnyOrder(
+                            "1 preempted on fra by deployment/bank",
+                            "1 preempted on fra by deployment/web");
         });
     }
 }

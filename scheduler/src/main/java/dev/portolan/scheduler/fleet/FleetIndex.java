@@ -8,6 +8,7 @@ import dev.portolan.model.policy.ClusterAffinity;
 import dev.portolan.model.workload.NodeConstraints;
 
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -124,7 +125,7 @@ public final class FleetIndex {
     }
 
     public boolean isReady(int cluster) {
-        return !notReady.contains(cluster);
+        return Collections.binarySearch(notReady, cluster) < 0;
     }
 
     public List<Integer> notReady() {

@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.time.Duration;
+
 /** Tests how disruption budgets and priority classes affect preemption on a full cluster. */
 final class PreemptionTriggersTest {
     private static final Document URGENT =
@@ -40,6 +42,13 @@ final class PreemptionTriggersTest {
                     "maxUnavailable": "1073741824%", "selector": {}                       | 3
                     """)
     void onlyAValidSelectorProtectsPods(String spec, int survivors) {
+        // Smaller pods are the second choice, and the budget of another namespace does not cover
+        // them.
+        harness.with(aCluster("fra").withCores(5))
+                .with(aPolicy("all").inNamespace("other").dividing(ReplicaRule.Division.Even));
+        harness.apply(
+                deployment("small", 2, "500m")
+                        .edit(root -> root.withObject("/metadata").put("namespace", "other")));
         harness.apply(budget(spec)).apply(URGENT);
 
         assertThat(harness.replicasByCluster("web-deployment")).containsValue(survivors);
@@ -58,10 +67,10 @@ final class PreemptionTriggersTest {
     }
 
     @Test
-    void deletingABudgetLetsAWaitingWorkloadPreempt() {
+    void aBudgetIsExceededIfThereIsNoOtherVictim() {
         Document budget = budget("\"maxUnavailable\": 0, \"selector\": {}");
 
-        harness.apply(budget).apply(URGENT).delete(budget);
+        harness.apply(budget).apply(URGENT);
 
         assertThat(harness.replicasByCluster("web-deployment")).containsValue(3);
     }
@@ -82,6 +91,28 @@ final class PreemptionTriggersTest {
 
         harness.apply(low.edit(root -> root.put("globalDefault", true)));
         assertThat(harness.replicasByCluster("web-deployment")).containsValue(3);
+    }
+
+    @Test
+    void podsThatNeverTerminateDelayAPreemptionOnlyOnce() {
+        harness.apply(deployment("web", 3, "1"));
+        harness.apply(
+                harness.stored("Placement", "web-deployment")
+                        .orElseThrow()
+                        .content()
+                        .edit(root ->
+                                root.withObject("/status/clusters/0")
+                                        .put("cluster", "fra")
+                                        .putObject("observed")
+                                        .put("cpu", "4")
+                                        .put("memory", "256Mi")
+                                        .put("pods", "4")));
+        harness.with(aCluster("fra").withFreeCpu(1, 4, 0)).apply(URGENT);
+        assertThat(harness.replicasByCluster("web-deployment")).containsValue(3);
+
+        harness.advanceTime(Duration.ofMinutes(6));
+
+        assertThat(harness.replicasByCluster("web-deployment")).containsValue(2);
     }
 
     private static Document budget(String spec) {

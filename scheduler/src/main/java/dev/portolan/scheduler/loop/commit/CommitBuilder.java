@@ -89,6 +89,7 @@ public final class CommitBuilder {
                 preemption.selectVictims(key, selected, plan, now);
         List<SchedulingEffect.Commit> commits = new ArrayList<>();
         if (cache.isSkipped(key)
+                || !result.victims().isEmpty()
                 || cache.placement(key)
                         .filter(current ->
                                 PlacementRenderer.isUnchanged(current, plan, result.nominated()))

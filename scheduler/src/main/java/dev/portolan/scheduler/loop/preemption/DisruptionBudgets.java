@@ -17,9 +17,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Evaluates the PodDisruptionBudgets that limit preemption. A budget applies to the sum of a
- * workload's replicas in all member clusters. As in Kubernetes, a missing or malformed selector
- * selects no pods. A malformed amount allows no disruption. An instance is valid for one search.
+ * Evaluates the PodDisruptionBudgets that preemption tries to respect. A budget applies to the sum
+ * of a workload's replicas in all member clusters. As in Kubernetes, a missing or malformed
+ * selector selects no pods. A malformed amount allows no disruption. An instance is valid for one
+ * search.
  */
 final class DisruptionBudgets {
     private static final int PERCENT = 100;

@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
+import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
@@ -26,13 +27,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Selects lower-priority replicas to evict for a workload that does not fit (the preemptor). The
- * search prefers few victims of the lowest priority, and respects {@link DisruptionBudgets}. The
- * freed capacity is nominated for the preemptor: no other workload gets it while the victims' pods
- * terminate.
+ * search prefers few victims of the lowest priority, and exceeds {@link DisruptionBudgets} only if
+ * nothing else helps. The freed capacity is nominated for the preemptor: no other workload gets it
+ * while the victims' pods terminate.
  *
  * <p>Workloads that are suspended or have protected volumes are never victims. Gang members never
  * preempt, because the rest of the gang might still not fit. Not thread-safe.
@@ -78,6 +81,14 @@ public final class PreemptionPlanner {
     public record PreemptionResult(List<ClusterReplicas> nominated, List<Victim> victims) {
         static final PreemptionResult NONE = new PreemptionResult(List.of(), List.of());
     }
+
+    /**
+     * @param terminating the capacity that becomes free without any further eviction
+     */
+    private record Search(
+            SelectedWorkload preemptor,
+            Map<ClusterName, ResourceVector> terminating,
+            Instant now) {}
 
     public PreemptionPlanner(
             PlacementDecider decider,
@@ -126,14 +137,66 @@ public final class PreemptionPlanner {
                 || !workloads.hasPriorityBelow(priority)) {
             return PreemptionResult.NONE;
         }
-        List<Victim> candidates = candidates(priority);
-        int minUnplaced = unplacedWithout(preemptor, candidates, now);
+        return searchVictims(key, preemptor, plan, nominee.isPresent(), now);
+    }
+
+    private PreemptionResult searchVictims(
+            ResourceKey key,
+            SelectedWorkload preemptor,
+            Plan plan,
+            boolean hasRecentNomination,
+            Instant now) {
+        Optional<Placement> own = cache.placement(key);
+        if (own.filter(
+                        placement ->
+                                placement.status().preempted() > 0 && isShrinking(placement, now))
+                .isPresent()) {
+            // Its pods hold capacity that is nominated for another workload, so the need is not
+            // known yet.
+            nominationGrace.wakeAt(key, now.plus(NOMINATION_TIMEOUT));
+            return PreemptionResult.NONE;
+        }
+        // Pods that have outlasted a nomination may never end.
+        boolean hasWaited =
+                !hasRecentNomination
+                        && own.filter(placement -> !placement.status().nominated().isEmpty())
+                                .isPresent();
+        var search =
+                new Search(
+                        preemptor,
+                        hasWaited
+                                ? Map.of()
+                                : view.terminating(placement ->
+                                        !placement.key().equals(key)
+                                                && (inFlight.contains(placement.key())
+                                                        || isShrinking(placement, now))),
+                        now);
+        List<Victim> candidates = candidates(preemptor.workload().priority().value(), plan);
+        int minUnplaced = unplacedWithout(search, candidates);
         if (minUnplaced >= plan.unplaced()) {
             return PreemptionResult.NONE;
         }
-        List<Victim> sufficient = shortestSufficientPrefix(preemptor, candidates, minUnplaced, now);
-        List<Victim> chosen = reprieve(preemptor, sufficient, minUnplaced, now);
-        return new PreemptionResult(nominated(planWithout(preemptor, chosen, now), plan), chosen);
+        List<Victim> sufficient = shortestSufficientPrefix(search, candidates, minUnplaced);
+        List<Victim> chosen = reprieve(search, sufficient, minUnplaced);
+        if (chosen.isEmpty()) {
+            nominationGrace.wakeAt(key, now.plus(NOMINATION_TIMEOUT));
+        }
+        return new PreemptionResult(nominated(planWithout(search, chosen), plan), chosen);
+    }
+
+    /** Returns true if a placement has more pods than a recent decision has left it. */
+    private boolean isShrinking(Placement placement, Instant now) {
+        boolean hasSurplus =
+                placement.status().clusters().stream()
+                        .anyMatch(report ->
+                                report.observed().pods()
+                                        > placement.spec().reservedOn(report.cluster()).pods());
+        // The cached model has no history.
+        return hasSurplus
+                && cache.get(placement.key()).stream()
+                        .flatMap(stored ->
+                                Placement.read(stored.content()).status().history().stream())
+                        .anyMatch(decision -> now.isBefore(decision.at().plus(NOMINATION_TIMEOUT)));
     }
 
     /**
@@ -157,8 +220,16 @@ public final class PreemptionPlanner {
         return afterTermination.unplaced() <= plan.unplaced() - nominated;
     }
 
-    /** Returns the preemptible units: lowest priority first, then the largest pods. */
-    private List<Victim> candidates(int preemptorPriority) {
+    /**
+     * Returns the preemptible units: those within their budgets first, then by lowest priority and
+     * largest pods.
+     */
+    private List<Victim> candidates(int preemptorPriority, Plan plan) {
+        Set<ClusterName> excluded =
+                plan.verdicts().stream()
+                        .filter(verdict -> !verdict.refusedBy().isEmpty() && !verdict.lacksRoom())
+                        .map(PlacementVerdict::cluster)
+                        .collect(Collectors.toSet());
         DisruptionBudgets budgets = new DisruptionBudgets(cache);
         ProtectedVolumeLocator volumes = cache.protectedVolumes();
         List<Placement> preemptible =
@@ -172,6 +243,7 @@ public final class PreemptionPlanner {
                                                 -placement.spec().request().cpu().value()))
                         .toList();
         List<Victim> candidates = new ArrayList<>();
+        List<Victim> overBudget = new ArrayList<>();
         for (Placement placement : preemptible) {
             int remaining = MAX_CANDIDATES - candidates.size();
             if (remaining == 0) {
@@ -183,13 +255,22 @@ public final class PreemptionPlanner {
                     && !SuspendedWorkloads.isSuspendedEverywhere(cache, placement, template.get())
                     && volumes.applicationFor(placement.workload()).isEmpty()) {
                 int budget = budgets.disruptionsAllowed(placement, template.get());
-                for (ClusterReplicas unit :
-                        PreemptionUnits.of(
-                                template.get(), placement.spec().clusters(), budget, remaining)) {
-                    candidates.add(new Victim(placement, unit.cluster(), unit.replicas()));
+                List<ClusterReplicas> shares =
+                        placement.spec().clusters().stream()
+                                .filter(share -> !excluded.contains(share.cluster()))
+                                .toList();
+                for (ClusterReplicas unit : PreemptionUnits.of(template.get(), shares, remaining)) {
+                    var victim = new Victim(placement, unit.cluster(), unit.replicas());
+                    if (unit.replicas() <= budget) {
+                        budget -= unit.replicas();
+                        candidates.add(victim);
+                    } else if (overBudget.size() < MAX_CANDIDATES) {
+                        overBudget.add(victim);
+                    }
                 }
             }
         }
+        candidates.addAll(overBudget);
         return candidates;
     }
 
@@ -205,12 +286,12 @@ public final class PreemptionPlanner {
      * all of them.
      */
     private List<Victim> shortestSufficientPrefix(
-            SelectedWorkload preemptor, List<Victim> candidates, int minUnplaced, Instant now) {
-        int tooFew = 0;
+            Search search, List<Victim> candidates, int minUnplaced) {
+        int tooFew = -1;
         int enough = candidates.size();
         while (enough - tooFew > 1) {
             int middle = (tooFew + enough) / 2;
-            if (unplacedWithout(preemptor, candidates.subList(0, middle), now) <= minUnplaced) {
+            if (unplacedWithout(search, candidates.subList(0, middle)) <= minUnplaced) {
                 enough = middle;
             } else {
                 tooFew = middle;
@@ -220,8 +301,7 @@ public final class PreemptionPlanner {
     }
 
     /** Drops victims that turn out to be unnecessary, starting with the highest priority. */
-    private List<Victim> reprieve(
-            SelectedWorkload preemptor, List<Victim> victims, int minUnplaced, Instant now) {
+    private List<Victim> reprieve(Search search, List<Victim> victims, int minUnplaced) {
         Map<Object, Victim> groups = new LinkedHashMap<>();
         for (Victim victim : victims) {
             groups.merge(
@@ -238,23 +318,28 @@ public final class PreemptionPlanner {
                 i >= 0 && tried < MAX_REPRIEVE_ATTEMPTS;
                 i--, tried++) {
             Victim reprieved = chosen.remove(i);
-            if (unplacedWithout(preemptor, chosen, now) > minUnplaced) {
+            if (unplacedWithout(search, chosen) > minUnplaced) {
                 chosen.add(i, reprieved);
             }
         }
         return chosen;
     }
 
-    private int unplacedWithout(SelectedWorkload preemptor, List<Victim> victims, Instant now) {
-        return planWithout(preemptor, victims, now).unplaced();
+    private int unplacedWithout(Search search, List<Victim> victims) {
+        return planWithout(search, victims).unplaced();
     }
 
-    private Plan planWithout(SelectedWorkload preemptor, List<Victim> victims, Instant now) {
-        Map<ClusterName, ResourceVector> freedCapacity = new TreeMap<>();
+    private Plan planWithout(Search search, List<Victim> victims) {
+        Map<ClusterName, ResourceVector> freedCapacity = new TreeMap<>(search.terminating());
         for (Victim victim : victims) {
             freedCapacity.merge(victim.cluster(), victim.freed(), ResourceVector::plus);
         }
-        return view.decide(decider, preemptor.workload(), preemptor.policy(), freedCapacity, now);
+        return view.decide(
+                decider,
+                search.preemptor().workload(),
+                search.preemptor().policy(),
+                freedCapacity,
+                search.now());
     }
 
     private static List<ClusterReplicas> nominated(Plan afterPreemption, Plan plan) {

@@ -17,25 +17,21 @@ final class PreemptionUnits {
     /**
      * Returns one unit per replica, or one per cluster for a Job or CronJob, which is not scaled. A
      * StatefulSet that deletes claims on a scale-down has no units.
-     *
-     * @param budget the maximum number of replicas in all units together
      */
-    static List<ClusterReplicas> of(
-            Document template, List<ClusterReplicas> shares, int budget, int maxUnits) {
+    static List<ClusterReplicas> of(Document template, List<ClusterReplicas> shares, int maxUnits) {
         if (template.text("spec", "persistentVolumeClaimRetentionPolicy", "whenScaled")
                 .equals("Delete")) {
             return List.of();
         }
         boolean indivisible = WorkloadReader.ref(template).isBatch();
         List<ClusterReplicas> units = new ArrayList<>();
-        int remainingBudget = budget;
+
         for (ClusterReplicas share : shares) {
             int size = indivisible ? share.replicas() : 1;
             for (int taken = 0;
-                    taken < share.replicas() && size <= remainingBudget && units.size() < maxUnits;
+                    taken < share.replicas() && units.size() < maxUnits;
                     taken += size) {
                 units.add(new ClusterReplicas(share.cluster(), size));
-                remainingBudget -= size;
             }
         }
         return units;

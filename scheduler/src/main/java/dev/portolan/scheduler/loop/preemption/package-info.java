@@ -1,6 +1,6 @@
 /**
  * Chooses lower-priority replicas to evict when a workload does not fit, within
- * PodDisruptionBudgets.
+ * PodDisruptionBudgets if possible.
  */
 @NullMarked
 package dev.portolan.scheduler.loop.preemption;

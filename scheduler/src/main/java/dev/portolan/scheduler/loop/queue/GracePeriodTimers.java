@@ -1,5 +1,7 @@
 package dev.portolan.scheduler.loop.queue;
 
+import com.google.common.collect.Maps;
+
 import dev.portolan.model.resource.ResourceKey;
 
 import java.time.Duration;
@@ -11,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * One-shot timers that let placements wait briefly, either for their dependencies to be placed or
@@ -23,6 +26,8 @@ public final class GracePeriodTimers {
 
     /** The keys that {@link #pollExpired} has not returned yet. */
     private final Set<ResourceKey> armed = new TreeSet<>();
+
+    private final Map<ResourceKey, Instant> wakeUps = new TreeMap<>();
 
     /**
      * Returns true during a placement's grace period, and starts the period if there is none. After
@@ -42,6 +47,11 @@ public final class GracePeriodTimers {
         return false;
     }
 
+    /** Has {@link #pollExpired} return a placement at a time, independently of its grace period. */
+    public void wakeAt(ResourceKey key, Instant time) {
+        wakeUps.put(key, time);
+    }
+
     public void remove(ResourceKey key) {
         startTimes.remove(key);
         armed.remove(key);
@@ -50,6 +60,7 @@ public final class GracePeriodTimers {
     public void clear() {
         startTimes.clear();
         armed.clear();
+        wakeUps.clear();
     }
 
     public List<ResourceKey> keys() {
@@ -61,11 +72,15 @@ public final class GracePeriodTimers {
         List<ResourceKey> expired =
                 armed.stream().filter(key -> !now.isBefore(deadlineOf(key))).toList();
         expired.forEach(armed::remove);
-        return expired;
+        List<ResourceKey> woken =
+                List.copyOf(Maps.filterValues(wakeUps, time -> !now.isBefore(time)).keySet());
+        woken.forEach(wakeUps::remove);
+        return Stream.concat(expired.stream(), woken.stream()).distinct().toList();
     }
 
     public Optional<Instant> nextDeadline() {
-        return armed.stream().map(this::deadlineOf).min(Instant::compareTo);
+        return Stream.concat(armed.stream().map(this::deadlineOf), wakeUps.values().stream())
+                .min(Instant::compareTo);
     }
 
     private Instant deadlineOf(ResourceKey key) {

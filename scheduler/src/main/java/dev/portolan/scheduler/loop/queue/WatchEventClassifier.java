@@ -184,13 +184,6 @@ public final class WatchEventClassifier {
                 && (differs(event, "spec", "clusters") || differs(event, "spec", "request"));
     }
 
-    /** Returns true if a PodDisruptionBudget was changed or deleted. */
-    static boolean mayAllowPreemption(WatchEvent event) {
-        return event.object().key().type().equals(ResourceType.DISRUPTION_BUDGETS)
-                && event.type() != WatchEvent.Type.ADDED
-                && differs(event, "spec");
-    }
-
     /** Returns true if the members' reports of pods that they refuse to create have changed. */
     private static boolean refusalsDiffer(WatchEvent event) {
         return event.previous()

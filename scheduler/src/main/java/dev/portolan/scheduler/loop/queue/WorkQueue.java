@@ -94,7 +94,7 @@ public final class WorkQueue {
         ResourceKey key = event.object().key();
         addNamespaces(cache.permissions().invalidate(key));
         WatchEventClassifier.Scope scope = classifier.classify(event, cache);
-        capacityFreed |= WatchEventClassifier.mayAllowPreemption(event);
+
         switch (scope) {
             case NOTHING -> {}
             case OBJECT -> {

@@ -25,6 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -221,6 +223,17 @@ final class FleetViewBuilder {
                                         terminating.merge(cluster, own, ResourceVector::minus)));
         terminating.values().removeIf(ResourceVector.ZERO::equals);
         return terminating;
+    }
+
+    Map<ClusterName, ResourceVector> terminating(Predicate<Placement> filter) {
+        return placements.values().stream()
+                .filter(tracked -> filter.test(tracked.placement()))
+                .flatMap(tracked ->
+                        Stream.of(terminatingUsage(tracked.placement()), tracked.releasing()))
+                .flatMap(usage -> usage.entrySet().stream())
+                .collect(
+                        Collectors.toMap(
+                                Map.Entry::getKey, Map.Entry::getValue, ResourceVector::plus));
     }
 
     /**

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -160,6 +161,12 @@ public final class SchedulingView {
     public Map<ClusterName, ResourceVector> terminatingExcept(ResourceKey excluded) {
         refresh();
         return fleet.terminatingExcept(excluded);
+    }
+
+    /** Like {@link #terminatingExcept}, for the placements that match. It visits all placements. */
+    public Map<ClusterName, ResourceVector> terminating(Predicate<Placement> filter) {
+        refresh();
+        return fleet.terminating(filter);
     }
 
     /**

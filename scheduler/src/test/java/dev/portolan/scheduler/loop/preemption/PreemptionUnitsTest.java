@@ -17,8 +17,7 @@ import java.util.List;
 class PreemptionUnitsTest {
     @Test
     void aJobIsPreemptedWholeOrNotAtAll() {
-        assertThat(sizes(template("batch/v1", "Job"), 4)).containsExactly(4);
-        assertThat(sizes(template("batch/v1", "Job"), 3)).isEmpty();
+        assertThat(sizes(template("batch/v1", "Job"))).containsExactly(4);
     }
 
     @Test
@@ -28,13 +27,13 @@ class PreemptionUnitsTest {
                 retaining.edit(root ->
                         root.withObject("/spec/persistentVolumeClaimRetentionPolicy")
                                 .put("whenScaled", "Delete"));
-        assertThat(sizes(retaining, 3)).containsExactly(1, 1, 1);
-        assertThat(sizes(deleting, 3)).isEmpty();
+        assertThat(sizes(retaining)).containsExactly(1, 1, 1);
+        assertThat(sizes(deleting)).isEmpty();
     }
 
     @Test
     void stopsAtTheLimitOfUnits() {
-        assertThat(sizes(template("apps/v1", "Deployment"), 4)).hasSize(3);
+        assertThat(sizes(template("apps/v1", "Deployment"))).hasSize(3);
     }
 
     private static Document template(String apiVersion, String kind) {
@@ -45,14 +44,10 @@ class PreemptionUnitsTest {
                 });
     }
 
-    /**
-     * Returns the sizes of at most three units, for four replicas in one cluster.
-     *
-     * @param budget the number of replicas that may be evicted in total
-     */
-    private static List<Integer> sizes(Document template, int budget) {
+    /** Returns the sizes of at most three units, for four replicas in one cluster. */
+    private static List<Integer> sizes(Document template) {
         var shares = List.of(new ClusterReplicas(new ClusterName("fra"), 4));
-        return PreemptionUnits.of(template, shares, budget, 3).stream()
+        return PreemptionUnits.of(template, shares, 3).stream()
                 .map(ClusterReplicas::replicas)
                 .toList();
     }
