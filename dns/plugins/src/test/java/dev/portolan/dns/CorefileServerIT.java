@@ -31,6 +31,10 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 
 /** Tests the listeners and HTTP endpoints across reloads and shutdown. */
@@ -110,6 +114,43 @@ class CorefileServerIT {
             closing.interrupt();
             closing.join();
             context.setLameduck(Duration.ZERO);
+        }
+    }
+
+    @Test
+    void backgroundTasksStartAfterTheOldOnesEvenIfOneFails() throws IOException {
+        List<String> calls = new ArrayList<>();
+        var setups = new LinkedHashMap<>(BuiltInDnsPlugins.withoutSources());
+        setups.put(
+                "whoami",
+                input -> {
+                    input.context()
+                            .addTask(() -> {
+                                throw new IllegalStateException("broken");
+                            });
+                    input.context()
+                            .addTask(() -> {
+                                calls.add("start");
+                                return () -> calls.add("stop");
+                            });
+                    return Optional.empty();
+                });
+        var services =
+                new PluginServices(
+                        new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
+                        () -> Instant.EPOCH,
+                        new SplittableRandom(1));
+        try (var other =
+                CorefileServer.start(
+                        corefile("whoami"),
+                        setups,
+                        services,
+                        0,
+                        "127.0.0.1",
+                        UdpSettings.DEFAULT)) {
+            other.reload(corefile("whoami"));
+
+            assertThat(calls).containsExactly("start", "stop", "start");
         }
     }
 

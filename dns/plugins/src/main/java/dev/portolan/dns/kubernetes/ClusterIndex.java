@@ -7,6 +7,7 @@ import dev.portolan.dns.kubernetes.IndexedObject.Pod;
 import dev.portolan.dns.kubernetes.IndexedObject.Service;
 import dev.portolan.dns.kubernetes.IndexedObject.ServiceKind;
 import dev.portolan.dns.wire.DomainName;
+import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.resource.ResourceKey;
 
 import io.vavr.collection.HashMap;
@@ -22,15 +23,15 @@ import java.util.Optional;
  */
 public final class ClusterIndex {
     public static final ClusterIndex EMPTY =
-            new ClusterIndex(HashMap.empty(), HashMap.empty(), 0, 0);
+            new ClusterIndex(PersistentMap.empty(), HashMap.empty(), 0, 0);
 
-    private final HashMap<ResourceKey, IndexBucket.Entry> objects;
+    private final PersistentMap<ResourceKey, IndexBucket.Entry> objects;
     private final HashMap<ClusterIndexKey, IndexBucket> byIndexKey;
     private final long nextSequence;
     private final long serial;
 
     private ClusterIndex(
-            HashMap<ResourceKey, IndexBucket.Entry> objects,
+            PersistentMap<ResourceKey, IndexBucket.Entry> objects,
             HashMap<ClusterIndexKey, IndexBucket> byIndexKey,
             long nextSequence,
             long serial) {
@@ -50,11 +51,11 @@ public final class ClusterIndex {
             updated = updated.put(indexKey, bucket == null ? entry : bucket.with(entry));
         }
         return new ClusterIndex(
-                base.objects.put(object.key(), entry), updated, nextSequence + 1, serial);
+                base.objects.with(object.key(), entry), updated, nextSequence + 1, serial);
     }
 
     public ClusterIndex without(ResourceKey key) {
-        IndexBucket.Entry old = objects.get(key).getOrNull();
+        IndexBucket.Entry old = objects.get(key);
         if (old == null) {
             return this;
         }
@@ -67,7 +68,7 @@ public final class ClusterIndex {
                             ? updated.remove(indexKey)
                             : updated.put(indexKey, remaining.get());
         }
-        return new ClusterIndex(objects.remove(key), updated, nextSequence, serial);
+        return new ClusterIndex(objects.without(key), updated, nextSequence, serial);
     }
 
     /**

@@ -3,6 +3,8 @@ package dev.portolan.dns.kubernetes;
 import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
 
+import dev.portolan.discovery.service.ServiceName;
+
 import java.net.Inet6Address;
 import java.security.SecureRandom;
 
@@ -16,27 +18,31 @@ record ClusterIndexKey(IndexType indexType, Object value) {
             Hashing.sipHash24(new SecureRandom().nextLong(), new SecureRandom().nextLong());
 
     /**
-     * Hashes IPv6 addresses with a secret key. The JDK only adds up their four words, so one
-     * EndpointSlice could hold thousands of colliding keys.
+     * Hashes IPv6 addresses and service names with a secret key. With the JDK's hashes, a tenant
+     * could choose thousands of colliding keys.
      */
     @Override
     public int hashCode() {
         int hash =
-                value instanceof Inet6Address address
-                        ? KEYED_HASH.hashBytes(address.getAddress()).asInt()
-                        : value.hashCode();
+                switch (value) {
+                    case Inet6Address address -> KEYED_HASH.hashBytes(address.getAddress()).asInt();
+                    case ServiceName service ->
+                            service.namespace().hashCode()
+                                    + KEYED_HASH.hashUnencodedChars(service.name()).asInt();
+                    default -> value.hashCode();
+                };
         return 31 * indexType.hashCode() + hash;
     }
 
     /** The secondary indexes. */
     enum IndexType {
-        /** Services by {@link dev.portolan.discovery.service.ServiceName}. */
+        /** Services by {@link ServiceName}. */
         SERVICE,
-        /** ServiceImports by {@link dev.portolan.discovery.service.ServiceName}. */
+        /** ServiceImports by {@link ServiceName}. */
         IMPORT,
-        /** Local EndpointSlices by {@link dev.portolan.discovery.service.ServiceName}. */
+        /** Local EndpointSlices by {@link ServiceName}. */
         ENDPOINTS,
-        /** Imported EndpointSlices by {@link dev.portolan.discovery.service.ServiceName}. */
+        /** Imported EndpointSlices by {@link ServiceName}. */
         IMPORTED_ENDPOINTS,
         /** Services by cluster IP, an {@link java.net.InetAddress}. */
         CLUSTER_ADDRESS,

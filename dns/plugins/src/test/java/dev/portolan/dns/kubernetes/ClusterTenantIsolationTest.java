@@ -2,6 +2,7 @@ package dev.portolan.dns.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.fixture.TestPluginChain;
 import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.plugin.QueryMetadata;
@@ -88,6 +89,22 @@ class ClusterTenantIsolationTest {
                 .isTrue();
         assertThat(updater.index().isExternalName(DomainName.parse("web.shop.svc.local"), zone))
                 .isFalse();
+    }
+
+    @Test
+    void namesWithEqualStringHashesAreSpread() {
+        List<String> names = List.of("anan", "anc0", "c0an", "c0c0");
+
+        assertThat(names.stream().map(String::hashCode).distinct()).hasSize(1);
+        assertThat(
+                        names.stream()
+                                .map(name ->
+                                        new ClusterIndexKey(
+                                                        ClusterIndexKey.IndexType.SERVICE,
+                                                        ServiceName.of("shop", name))
+                                                .hashCode())
+                                .distinct())
+                .hasSizeGreaterThan(2);
     }
 
     private static String thousand(String format) {

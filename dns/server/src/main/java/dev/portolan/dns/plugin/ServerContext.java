@@ -245,7 +245,10 @@ public final class ServerContext {
         });
     }
 
-    /** Registers a background task that runs while this Corefile is active. */
+    /**
+     * Registers a background task that runs while this Corefile is active. It starts after the
+     * tasks of the previous Corefile have stopped, so it may own global state such as a gauge.
+     */
     public void addTask(Supplier<AutoCloseable> start) {
         tasks.add(start);
     }

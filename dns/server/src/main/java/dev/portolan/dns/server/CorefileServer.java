@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.Supplier;
 
 /**
  * The listeners, HTTP endpoints and background tasks of the active Corefile, with support for
@@ -129,7 +130,7 @@ public final class CorefileServer implements AutoCloseable {
         }
         stopTasks(tasks);
         tasks = started;
-        plan.context().tasks().forEach(task -> started.add(task.get()));
+        plan.context().tasks().forEach(this::startInBackground);
         context = plan.context();
         endpointServer.updateContent(context.httpEndpoints());
     }
@@ -196,6 +197,17 @@ public final class CorefileServer implements AutoCloseable {
     private void reopenEndpoints(ServerContext source) throws IOException {
         endpointServer.close();
         endpointServer = HttpEndpointServer.open(source.httpEndpoints());
+    }
+
+    /**
+     * The new listeners serve already, so a failure must not keep the other tasks from starting.
+     */
+    private void startInBackground(Supplier<AutoCloseable> task) {
+        try {
+            tasks.add(task.get());
+        } catch (RuntimeException e) {
+            log.error("event=dns-task-start-failed", e);
+        }
     }
 
     private static void stopTasks(List<AutoCloseable> tasks) {

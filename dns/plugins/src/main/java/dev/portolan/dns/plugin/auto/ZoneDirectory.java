@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,12 +26,18 @@ final class ZoneDirectory {
     private final Path directory;
     private final ZoneFilePattern filePattern;
     private final ZoneChangeNotifier changes;
+
+    /** Collects the changes of a rescan, which are announced once the new table serves. */
+    private final ZoneChangeNotifier loads = new ZoneChangeNotifier();
+
+    private final List<DomainName> unannounced = new ArrayList<>();
     private volatile ZoneTable<ZoneFileLoader> zones = ZoneTable.of(Map.of());
 
     ZoneDirectory(Path directory, ZoneFilePattern filePattern, ZoneChangeNotifier changes) {
         this.directory = directory;
         this.filePattern = filePattern;
         this.changes = changes;
+        var _ = loads.subscribe(unannounced::add);
     }
 
     ZoneTable<ZoneFileLoader> zones() {
@@ -48,7 +55,7 @@ final class ZoneDirectory {
             ZoneFileLoader loader =
                     zones.get(zone.get())
                             .filter(source -> source.file().equals(file))
-                            .orElseGet(() -> new ZoneFileLoader(file, zone.get(), false, changes));
+                            .orElseGet(() -> new ZoneFileLoader(file, zone.get(), false, loads));
             ZoneFileLoader duplicate = found.putIfAbsent(zone.get(), loader);
             if (duplicate == null) {
                 loader.loadOrWarn();
@@ -62,10 +69,13 @@ final class ZoneDirectory {
         }
         found.values().removeIf(source -> source.zone().isEmpty());
         zones = ZoneTable.of(found);
+        unannounced.forEach(changes::publish);
+        unannounced.clear();
     }
 
     private List<Path> listFiles() {
-        try (Stream<Path> paths = Files.walk(directory)) {
+        // The dot makes the walk follow a root that is a link.
+        try (Stream<Path> paths = Files.walk(directory.resolve("."))) {
             return paths.filter(Files::isRegularFile).sorted().toList();
         } catch (IOException | UncheckedIOException e) {
             log.warn("event=dns-auto-unreadable directory={} detail={}", directory, e.toString());

@@ -65,13 +65,15 @@ final class CompactDenial {
 
     private CompactDenial() {}
 
-    /** Returns an NSEC record that lists all common types except {@code type}. */
+    /** Returns an NSEC record that lists all common types except {@code type}, and always NSEC. */
     static ResourceRecord forNoData(DomainName name, int type, DomainName zone, long ttl) {
         int[] commonTypes = name.equals(zone) ? APEX_TYPES : NON_APEX_TYPES;
         return nsec(
                 name,
                 ttl,
-                Arrays.stream(commonTypes).filter(candidate -> candidate != type).toArray());
+                Arrays.stream(commonTypes)
+                        .filter(candidate -> candidate != type || type == Type.NSEC)
+                        .toArray());
     }
 
     /** Returns an NSEC record with the NXNAME type, from which a resolver can infer NXDOMAIN. */

@@ -15,6 +15,8 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 
+import org.xbill.DNS.Type;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,9 @@ import java.util.stream.Stream;
  * later plugins if the query sets the DO flag.
  */
 final class DnssecPlugin implements Plugin {
+    /** An SRV response can have an address RRset for each of a tenant's endpoints. */
+    private static final int MAX_ADDITIONAL_RRSETS = 64;
+
     private final List<DomainName> zones;
     private final RrsetSigner signer;
     private final AnswerRules rules;
@@ -92,7 +97,14 @@ final class DnssecPlugin implements Plugin {
                 isReferral(reply)
                         ? signReferral(authority, metrics)
                         : signRecords(authority, metrics),
-                signRecords(reply.additional(), metrics));
+                signRecords(firstRrsets(reply.additional()), metrics));
+    }
+
+    private static List<ResourceRecord> firstRrsets(List<ResourceRecord> additional) {
+        return RrsetGrouping.group(additional).values().stream()
+                .limit(MAX_ADDITIONAL_RRSETS)
+                .flatMap(List::stream)
+                .toList();
     }
 
     /** Returns the name at the end of the CNAME chain that begins at {@code start}. */
@@ -133,6 +145,17 @@ final class DnssecPlugin implements Plugin {
             denial = CompactDenial.forNxDomain(deniedName, soa.ttl());
         } else {
             denial = CompactDenial.forNoData(deniedName, type, zone, soa.ttl());
+        }
+        if (type == Type.NSEC) {
+            // The record says that it exists, so it is the answer.
+            return reply.withCode(ResponseCode.NOERROR)
+                    .withSections(
+                            signRecords(
+                                    Stream.concat(reply.answers().stream(), Stream.of(denial))
+                                            .toList(),
+                                    metrics),
+                            List.of(),
+                            reply.additional());
         }
         return reply.withCode(ResponseCode.NOERROR)
                 .withSections(
@@ -182,13 +205,13 @@ final class DnssecPlugin implements Plugin {
     private List<ResourceRecord> signRecords(
             List<ResourceRecord> records, SignatureCacheMetrics metrics) {
         List<ResourceRecord> signed = new ArrayList<>(records.size() * 2);
-        for (List<ResourceRecord> rrset : RrsetGrouping.group(records)) {
+        var rrsets = RrsetGrouping.group(records);
+        rrsets.forEach((key, rrset) -> {
             signed.addAll(rrset);
-            Optional<DomainName> zone = zoneOf(rrset.getFirst().owner());
-            if (zone.isPresent() && !RrsetGrouping.isSigned(records, rrset.getFirst())) {
-                signed.addAll(signatures(rrset, zone.get(), metrics));
-            }
-        }
+            zoneOf(key.owner())
+                    .filter(_ -> !RrsetGrouping.isSigned(rrsets, key))
+                    .ifPresent(zone -> signed.addAll(signatures(rrset, zone, metrics)));
+        });
         return signed;
     }
 

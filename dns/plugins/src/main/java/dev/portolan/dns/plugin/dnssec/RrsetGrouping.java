@@ -1,56 +1,38 @@
 package dev.portolan.dns.plugin.dnssec;
 
+import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.ResourceRecord;
 
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Groups records into RRsets, the unit that DNSSEC signs. */
 final class RrsetGrouping {
     private RrsetGrouping() {}
 
+    /** The identity of an RRset. */
+    record Key(DomainName owner, int type) {}
+
     /** Groups records by owner and type, in order of first appearance. */
-    static List<List<ResourceRecord>> group(List<ResourceRecord> records) {
-        List<List<ResourceRecord>> rrsets = new ArrayList<>(records.size());
-        for (ResourceRecord record : records) {
-            add(rrsets, record);
-        }
-        return rrsets;
+    static Map<Key, List<ResourceRecord>> group(List<ResourceRecord> records) {
+        return records.stream()
+                .collect(
+                        Collectors.groupingBy(
+                                record -> new Key(record.owner(), record.type()),
+                                LinkedHashMap::new,
+                                Collectors.toList()));
     }
 
-    private static void add(List<List<ResourceRecord>> rrsets, ResourceRecord record) {
-        for (List<ResourceRecord> rrset : rrsets) {
-            if (isSameRrset(rrset.getFirst(), record)) {
-                rrset.add(record);
-                return;
-            }
-        }
-        List<ResourceRecord> rrset = new ArrayList<>(2);
-        rrset.add(record);
-        rrsets.add(rrset);
-    }
-
-    private static boolean isSameRrset(ResourceRecord first, ResourceRecord second) {
-        return first.type() == second.type() && first.owner().equals(second.owner());
-    }
-
-    /**
-     * Returns true if {@code records} has an RRSIG that covers {@code first}, or {@code first} is
-     * itself an RRSIG.
-     */
-    static boolean isSigned(List<ResourceRecord> records, ResourceRecord first) {
-        if (first.type() == RecordType.RRSIG) {
-            return true;
-        }
-        for (ResourceRecord record : records) {
-            if (record.type() == RecordType.RRSIG
-                    && record.owner().equals(first.owner())
-                    && ByteBuffer.wrap(record.dataCopy()).getShort(0) == (short) first.type()) {
-                return true;
-            }
-        }
-        return false;
+    /** Returns true if an RRset consists of signatures, or is covered by one. */
+    static boolean isSigned(Map<Key, List<ResourceRecord>> rrsets, Key key) {
+        return key.type() == RecordType.RRSIG
+                || rrsets.getOrDefault(new Key(key.owner(), RecordType.RRSIG), List.of()).stream()
+                        .anyMatch(signature ->
+                                ByteBuffer.wrap(signature.dataCopy()).getShort(0)
+                                        == (short) key.type());
     }
 }

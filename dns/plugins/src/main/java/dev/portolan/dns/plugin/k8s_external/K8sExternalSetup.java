@@ -10,6 +10,7 @@ import dev.portolan.dns.plugin.SetupInput;
 import dev.portolan.dns.wire.DomainName;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -31,7 +32,7 @@ public final class K8sExternalSetup implements PluginSetup {
         List<DomainName> fallthrough = List.of();
         for (Directive line : directive.block()) {
             switch (line.keyword()) {
-                case "apex" -> apex = line.singleArg();
+                case "apex" -> apex = parseApex(line, zones);
                 case "ttl" -> ttl = DirectiveArguments.integer(line, 0, MAX_TTL_SECONDS);
                 case "headless" -> headless = DirectiveArguments.flag(line);
                 case "fallthrough" -> fallthrough = input.zonesOrAll(line.args());
@@ -43,5 +44,17 @@ public final class K8sExternalSetup implements PluginSetup {
                         new ExternalZoneResponder.Settings(zones, apex, ttl, headless),
                         fallthrough,
                         input.context().shared(ServedCluster.class)));
+    }
+
+    private static String parseApex(Directive line, List<DomainName> zones) {
+        String apex = line.singleArg().toLowerCase(Locale.ROOT);
+        try {
+            for (DomainName zone : zones) {
+                var _ = DomainName.below(zone, "hostmaster", apex);
+            }
+        } catch (IllegalArgumentException e) {
+            throw line.error("apex '" + apex + "' must be a DNS label: " + e.getMessage());
+        }
+        return apex;
     }
 }

@@ -10,7 +10,6 @@ import dev.portolan.dns.wire.ResponseCode;
 
 import java.net.InetAddress;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The {@code secondary} plugin: answers from transferred zones, and refreshes a zone when one of
@@ -35,15 +34,22 @@ final class SecondaryPlugin implements Plugin {
 
     @Override
     public Reply serve(Request request, QueryHandler next) {
+        record Match(ZoneGroup group, SecondaryZone zone) {}
+        Match longest = null;
         for (ZoneGroup group : groups) {
-            Optional<SecondaryZone> secondary = group.zones().table().find(request.query().name());
-            if (secondary.isPresent()) {
-                return request.query().opcode() == OPCODE_NOTIFY
-                        ? handleNotify(request, group.zones(), secondary.get())
-                        : group.replies().respond(request, secondary.get().zone(), next);
+            SecondaryZone zone = group.zones().table().find(request.query().name()).orElse(null);
+            if (zone != null
+                    && (longest == null
+                            || zone.origin().length() > longest.zone().origin().length())) {
+                longest = new Match(group, zone);
             }
         }
-        return next.handle(request);
+        if (longest == null) {
+            return next.handle(request);
+        }
+        return request.query().opcode() == OPCODE_NOTIFY
+                ? handleNotify(request, longest.group().zones(), longest.zone())
+                : longest.group().replies().respond(request, longest.zone().zone(), next);
     }
 
     private Reply handleNotify(Request request, SecondaryZoneSet zones, SecondaryZone secondary) {

@@ -85,6 +85,12 @@ record SignedZoneFile(
     Optional<String> reasonToSign() throws IOException {
         Instant now = clock.instant();
         try {
+            if (Files.exists(source)
+                    && Files.getLastModifiedTime(source)
+                                    .compareTo(Files.getLastModifiedTime(target))
+                            > 0) {
+                return Optional.of("the zone file has changed");
+            }
             for (Record record : read(target)) {
                 if (record instanceof RRSIGRecord signature
                         && signature.getTypeCovered() == Type.SOA) {

@@ -98,6 +98,24 @@ class AutoPluginTest {
                 .isEqualTo(zone);
     }
 
+    @Test
+    void servesAZoneBehindALinkBeforeItIsAnnounced() throws IOException {
+        Path real = Files.createDirectory(directory.resolve("real"));
+        Files.writeString(real.resolve("db.example.org"), ZONE);
+        var changes = new ZoneChangeNotifier();
+        var zones =
+                new ZoneDirectory(
+                        Files.createSymbolicLink(directory.resolve("link"), real),
+                        ZoneFilePattern.DEFAULT,
+                        changes);
+        List<Boolean> served = new ArrayList<>();
+        var _ = changes.subscribe(zone -> served.add(zones.zones().get(zone).isPresent()));
+
+        zones.rescan();
+
+        assertThat(served).containsExactly(true);
+    }
+
     private ZoneDirectory scanDirectory() {
         var zones = new ZoneDirectory(directory, ZoneFilePattern.DEFAULT, new ZoneChangeNotifier());
         zones.rescan();

@@ -7,6 +7,7 @@ import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
+import dev.portolan.dns.wire.ResponseCode;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Tests the NSEC records that the {@code dnssec} plugin generates on the fly. The next name must be
@@ -31,6 +33,8 @@ import java.util.Optional;
 class DnssecDenialTest {
     /** A name of 251 bytes, which leaves room for a label of three. */
     private static final String SUFFIX = "p." + ("x".repeat(60) + ".").repeat(4) + "org.";
+
+    @TempDir private Path directory;
 
     @ParameterizedTest
     @CsvSource({
@@ -53,9 +57,7 @@ class DnssecDenialTest {
     }
 
     @Test
-    void presignedReferralGetsNoSecondProof(@TempDir Path directory) throws Exception {
-        DnssecKeyFiles.write(directory.resolve("K"), "org.", DnssecKeyFiles.ZSK_FLAGS);
-        var plugin = PluginUnderTest.of("dnssec org {\nkey file " + directory.resolve("K") + "\n}");
+    void presignedReferralGetsNoSecondProof() throws Exception {
         List<ResourceRecord> authority =
                 List.of(
                         record(Type.NS, "ns.net."),
@@ -63,14 +65,53 @@ class DnssecDenialTest {
                         record(
                                 Type.RRSIG,
                                 "NSEC 13 2 30 20300101000000 20200101000000 1 org. AAAA"));
-        Query query =
-                Query.of(DomainName.parse("sub.org"), Type.A)
-                        .withEdns(Optional.of(new Query.Edns(1232, 0, true, List.of())));
         Reply referral =
                 Reply.answer("file", List.of(), List.of())
                         .withSections(List.of(), authority, List.of());
 
-        assertThat(plugin.query(query, _ -> referral).authority()).isEqualTo(authority);
+        assertThat(sign(Type.A, referral).authority()).isEqualTo(authority);
+    }
+
+    @Test
+    void aQueryForNsecIsAnsweredWithTheDenial() throws Exception {
+        Reply reply =
+                sign(
+                        Type.NSEC,
+                        Reply.negative(
+                                "file", ResponseCode.NOERROR, record(Type.SOA, "a. b. 1 2 3 4 5")));
+
+        assertThat(reply.answers())
+                .extracting(ResourceRecord::type)
+                .containsExactly(Type.NSEC, Type.RRSIG);
+        assertThat(((NSECRecord) reply.answers().getFirst().toRecord()).getTypes())
+                .contains(Type.NSEC, Type.RRSIG);
+    }
+
+    @Test
+    void signsOnlyTheFirstAddressesOfALargeSrvResponse() throws Exception {
+        List<ResourceRecord> addresses =
+                IntStream.range(0, 2_000)
+                        .mapToObj(i ->
+                                ResourceRecord.address(
+                                        DomainName.parse(i + ".org"), 30, new byte[4]))
+                        .toList();
+
+        Reply reply =
+                sign(
+                        Type.SRV,
+                        Reply.answer(
+                                "file", List.of(record(Type.SRV, "0 0 80 0.org.")), addresses));
+
+        assertThat(reply.additional()).hasSize(2 * 64);
+    }
+
+    private Reply sign(int type, Reply unsigned) throws Exception {
+        DnssecKeyFiles.write(directory.resolve("K"), "org.", DnssecKeyFiles.ZSK_FLAGS);
+        Query query =
+                Query.of(DomainName.parse("sub.org"), type)
+                        .withEdns(Optional.of(new Query.Edns(1232, 0, true, List.of())));
+        return PluginUnderTest.of("dnssec org {\nkey file " + directory.resolve("K") + "\n}")
+                .query(query, _ -> unsigned);
     }
 
     private static ResourceRecord record(int type, String data) throws IOException {

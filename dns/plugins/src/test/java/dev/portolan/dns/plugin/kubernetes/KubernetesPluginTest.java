@@ -178,6 +178,18 @@ class KubernetesPluginTest {
         assertThat(DnsServer.check(Corefile.parse(parts[1]), DnsOptions.DEFAULT)).isEmpty();
     }
 
+    @Test
+    void anApexThatIsNoLabelIsRefusedAtTheStart() {
+        var corefile =
+                Corefile.parse(
+                        ". {\nkubernetes\nk8s_external {\napex " + "x".repeat(64) + "\n}\n}");
+
+        assertThat(DnsServer.check(corefile, DnsOptions.DEFAULT))
+                .singleElement()
+                .asString()
+                .contains("must be a DNS label");
+    }
+
     private static String readManualPage(String plugin) throws IOException {
         return Files.readString(
                 Path.of("src/main/java/dev/portolan/dns/plugin", plugin, "README.md"));

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -133,5 +134,17 @@ class SignedZoneFileTest {
         file.signIfDue();
 
         assertThat(file.target()).content().contains("RRSIG");
+    }
+
+    @Test
+    void signsAgainAfterAnEdit() throws IOException {
+        file.signIfDue();
+        Files.setLastModifiedTime(file.target(), FileTime.from(now.minusSeconds(60)));
+        Files.writeString(file.source(), ZONE + "added IN A 192.0.2.9\n");
+
+        file.signIfDue();
+
+        assertThat(file.target()).content().contains("192.0.2.9");
+        assertThat(file.reasonToSign()).isEmpty();
     }
 }
