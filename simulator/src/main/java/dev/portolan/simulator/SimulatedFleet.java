@@ -70,7 +70,9 @@ public final class SimulatedFleet implements AutoCloseable {
             }
         } catch (ExecutionException | TimeoutException e) {
             network.close();
-            started.forEach(SimulatedCluster::close);
+            starting.stream()
+                    .filter(future -> future.state() == Future.State.SUCCESS)
+                    .forEach(future -> future.resultNow().close());
             throw new IllegalStateException(
                     "cannot start the simulated fleet: " + e.getMessage(), e);
         }

@@ -11,9 +11,11 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -50,12 +52,14 @@ final class EndpointSliceController implements SimulatedController {
                         .toList();
         List<List<StoredObject>> slices =
                 pods.isEmpty() ? List.of(pods) : Lists.partition(pods, MAX_ENDPOINTS_PER_SLICE);
+        Set<String> names = new HashSet<>();
         for (int i = 0; i < slices.size(); i++) {
             List<StoredObject> slicePods = slices.get(i);
             String name =
                     service.key().name()
                             + "-"
                             + ControllerWrites.nameSuffix(service.content().uid() + "/" + i);
+            names.add(name);
             Optional<StoredObject> slice =
                     pass.snapshot().get(ResourceType.ENDPOINT_SLICES, namespace, name);
             if (slice.isPresent()) {
@@ -79,7 +83,7 @@ final class EndpointSliceController implements SimulatedController {
                                 .labels()
                                 .getOrDefault(MANAGED_BY_LABEL, "")
                                 .equals(MANAGED_BY))
-                .skip(slices.size())
+                .filter(slice -> !names.contains(slice.key().name()))
                 .forEach(pass::delete);
     }
 

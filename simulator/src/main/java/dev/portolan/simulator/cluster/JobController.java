@@ -35,7 +35,7 @@ final class JobController implements SimulatedController {
                 (int) pods.stream().filter(pod -> PodFields.phase(pod).equals("Succeeded")).count();
         List<StoredObject> active = pods.stream().filter(PodFields::isActive).toList();
         int desiredActive = suspended ? 0 : Math.min(parallelism, completions - succeeded);
-        for (int i = active.size(); i < desiredActive; i++) {
+        for (int i = active.size(); i < Math.min(desiredActive, WorkloadCounts.MAX_PODS); i++) {
             String name =
                     job.key().name()
                             + "-"

@@ -46,9 +46,7 @@ public record JournalingPod(String uid, Namespace namespace, String claim, Durat
         if (claim == null) {
             return Optional.empty();
         }
-        String millis = annotations.get(INTERVAL_ANNOTATION);
-        Duration interval =
-                millis == null ? DEFAULT_INTERVAL : Duration.ofMillis(Long.parseLong(millis));
+        Duration interval = PodFields.annotatedDuration(pod, INTERVAL_ANNOTATION, DEFAULT_INTERVAL);
         return Optional.of(
                 new JournalingPod(pod.content().uid(), pod.key().namespace(), claim, interval));
     }

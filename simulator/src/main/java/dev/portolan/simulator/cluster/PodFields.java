@@ -9,6 +9,7 @@ import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.StoredObject;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -132,5 +133,16 @@ final class PodFields {
         } else {
             condition.put(field, value);
         }
+    }
+
+    /**
+     * Returns the milliseconds in an annotation, or the default unless it has a number of up to 12
+     * digits.
+     */
+    static Duration annotatedDuration(StoredObject pod, String annotation, Duration defaultValue) {
+        String millis = pod.content().text("metadata", "annotations", annotation);
+        return millis.matches("\\d{1,12}")
+                ? Duration.ofMillis(Long.parseLong(millis))
+                : defaultValue;
     }
 }

@@ -25,7 +25,7 @@ final class ReplicaSetController implements SimulatedController {
     private static void reconcile(StoredObject replicaSet, ControllerPass pass) {
         List<StoredObject> owned = pass.snapshot().controlledBy(replicaSet, ResourceType.PODS);
         List<StoredObject> pods = owned.stream().filter(PodFields::isActive).toList();
-        int desired = WorkloadCounts.desiredReplicas(replicaSet);
+        int desired = Math.min(WorkloadCounts.desiredReplicas(replicaSet), WorkloadCounts.MAX_PODS);
         for (int i = pods.size(); i < desired; i++) {
             String name =
                     replicaSet.key().name()

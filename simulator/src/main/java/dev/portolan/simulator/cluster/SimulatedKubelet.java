@@ -9,7 +9,6 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
@@ -110,7 +109,9 @@ final class SimulatedKubelet implements SimulatedController {
         }
         Instant due =
                 started.get()
-                        .plus(annotatedDuration(pod, START_DELAY_ANNOTATION, timings.startDelay()));
+                        .plus(
+                                PodFields.annotatedDuration(
+                                        pod, START_DELAY_ANNOTATION, timings.startDelay()));
         if (pass.now().isBefore(due)) {
             pass.requeueAt(due);
             return;
@@ -143,8 +144,12 @@ final class SimulatedKubelet implements SimulatedController {
         Instant due =
                 PodFields.startedAt(pod)
                         .orElse(pass.now())
-                        .plus(annotatedDuration(pod, START_DELAY_ANNOTATION, timings.startDelay()))
-                        .plus(annotatedDuration(pod, RUN_TIME_ANNOTATION, timings.runTime()));
+                        .plus(
+                                PodFields.annotatedDuration(
+                                        pod, START_DELAY_ANNOTATION, timings.startDelay()))
+                        .plus(
+                                PodFields.annotatedDuration(
+                                        pod, RUN_TIME_ANNOTATION, timings.runTime()));
         if (pass.now().isBefore(due)) {
             pass.requeueAt(due);
         } else {
@@ -276,11 +281,5 @@ final class SimulatedKubelet implements SimulatedController {
                 .map(address -> address.path("address").asText())
                 .findFirst()
                 .orElse("");
-    }
-
-    private static Duration annotatedDuration(
-            StoredObject pod, String annotation, Duration defaultValue) {
-        String millis = pod.content().annotations().get(annotation);
-        return millis == null ? defaultValue : Duration.ofMillis(Long.parseLong(millis));
     }
 }

@@ -38,7 +38,8 @@ final class StatefulSetController implements SimulatedController {
             StoredObject statefulSet,
             NavigableMap<Integer, StoredObject> pods,
             ControllerPass pass) {
-        int desired = WorkloadCounts.desiredReplicas(statefulSet);
+        int desired =
+                Math.min(WorkloadCounts.desiredReplicas(statefulSet), WorkloadCounts.MAX_PODS);
         boolean parallel =
                 statefulSet.content().text("spec", "podManagementPolicy").equals("Parallel");
         for (int ordinal = 0; ordinal < desired; ordinal++) {

@@ -59,7 +59,11 @@ final class VolumeController implements SimulatedController {
         Map<String, Bytes> freeByClass = new HashMap<>();
         classes.forEach((name, classSpec) -> freeByClass.put(name, classSpec.capacity()));
         for (StoredObject volume : snapshot.list(ResourceType.VOLUMES)) {
-            Bytes size = Bytes.parse(volume.content().text("spec", "capacity", "storage"));
+            Bytes size =
+                    volume.content()
+                            .optionalText("spec", "capacity", "storage")
+                            .map(Bytes::parse)
+                            .orElse(Bytes.ZERO);
             freeByClass.computeIfPresent(
                     volume.content().text("spec", "storageClassName"),
                     (name, remaining) -> new Bytes(remaining.value() - size.value()));

@@ -6,6 +6,9 @@ import dev.portolan.model.resource.StoredObject;
 
 /** Accessors for the numeric fields of workloads, shared by the simulated controllers. */
 final class WorkloadCounts {
+    /** The most pods that one workload gets, since they all live in the simulator's heap. */
+    static final int MAX_PODS = 10_000;
+
     private WorkloadCounts() {}
 
     /** Returns {@code spec.replicas}, or the Kubernetes default of 1. */

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Write;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -99,6 +102,41 @@ class ServiceControllersTest {
         member.apply(service("web", "", "http"));
         member.delete(member.get(ResourceType.SERVICES, "web"));
         assertThat(member.list(ResourceType.ENDPOINT_SLICES)).isEmpty();
+    }
+
+    @Test
+    void deletesASurplusSliceThatSortsBeforeTheLiveOne() {
+        member.apply(service("web", "", "http"));
+        StoredObject live = slice();
+
+        member.store.write(
+                Write.create(
+                        new ResourceKey(ResourceType.ENDPOINT_SLICES, VirtualTimeMember.SHOP, "a"),
+                        live.content()
+                                .edit(root ->
+                                        root.withObject("/metadata")
+                                                .put("name", "a")
+                                                .put("uid", "a"))));
+        member.advance(Duration.ofSeconds(1));
+
+        assertThat(member.list(ResourceType.ENDPOINT_SLICES)).containsExactly(live);
+    }
+
+    @Test
+    void malformedObjectsDoNotStopTheLaterControllers() {
+        member.store.write(
+                Write.create(
+                        ResourceKey.of(ResourceType.VOLUMES, "no-capacity"), Document.empty()));
+        member.apply(
+"""
+{apiVersion: v1, kind: Pod, spec: {containers: [{name: main}]},
+ metadata: {name: web, labels: {app: web},
+   annotations: {simulator.portolan.dev/start-delay-ms: soon}}}
+""");
+        member.apply(service("web", "", "80"));
+        member.advance(Duration.ofSeconds(3));
+
+        assertThat(slice().content().items("endpoints")).hasSize(1);
     }
 
     private StoredObject slice() {

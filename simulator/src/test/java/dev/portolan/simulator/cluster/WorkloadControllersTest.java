@@ -3,16 +3,22 @@ package dev.portolan.simulator.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.object.ObjectFields;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Write;
 import dev.portolan.simulator.cluster.SimulatedMemberSpec.NodeGroup;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -255,6 +261,28 @@ class WorkloadControllersTest {
         member.apply(deployment("web", 1, "web:1", "1"));
         assertThat(PodFields.nodeName(member.list(ResourceType.PODS).getFirst()))
                 .isEqualTo("test-node-1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"replicasets.apps", "statefulsets.apps", "jobs.batch"})
+    void boundsThePodsOfOneWorkload(String type) {
+        member.store.write(
+                Write.create(
+                        new ResourceKey(ResourceType.parse(type), VirtualTimeMember.SHOP, "huge"),
+                        Document.parse(
+"""
+{"metadata": {"namespace": "shop", "name": "huge", "uid": "1"},
+ "spec": {"replicas": 20000, "parallelism": 20000,
+   "podManagementPolicy": "Parallel", "template": {"spec": {}}}}
+""")));
+        var pass = new ControllerPass(ControllerSnapshot.of(member.store), Instant.EPOCH);
+
+        List.of(new ReplicaSetController(), new StatefulSetController(), new JobController())
+                .forEach(controller -> controller.reconcileAll(pass));
+
+        assertThat(pass.effects())
+                .as("the pods and one status")
+                .hasSize(WorkloadCounts.MAX_PODS + 1);
     }
 
     private static String image(StoredObject pod) {
