@@ -1,9 +1,11 @@
 package dev.portolan.api.grpc;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.Any;
 import com.google.rpc.Status;
 
 import dev.portolan.api.flow.ThrottledException;
+import dev.portolan.api.grpc.v1.PlacementDecision;
 import dev.portolan.api.protocol.FailureStatus;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.StoreException;
@@ -28,6 +30,11 @@ final class GrpcStatusMapper {
 
     /** Clients accept 8 KiB of trailers, and the message is percent-encoded. */
     private static final int MAX_MESSAGE_LENGTH = 2048;
+
+    /** The size of a decision in the details, which are Base64-encoded and repeat the message. */
+    private static final int MAX_DECISION_BYTES = 3072;
+
+    private static final int MAX_DETAIL_TEXT_LENGTH = 512;
 
     private GrpcStatusMapper() {}
 
@@ -57,14 +64,38 @@ final class GrpcStatusMapper {
     }
 
     private static String encodeDetails(GrpcStatus status, UnplacedReplicasException unplaced) {
-        var decision = PlacementProtos.toDecision(unplaced.plan(), unplaced.plan().verdicts());
+        var decision =
+                abbreviate(PlacementProtos.toDecision(unplaced.plan(), unplaced.plan().verdicts()));
         Status details =
                 Status.newBuilder()
                         .setCode(status.code)
-                        .setMessage(String.valueOf(unplaced.getMessage()))
+                        .setMessage(
+                                FailureStatus.abbreviate(
+                                        String.valueOf(unplaced.getMessage()),
+                                        MAX_DETAIL_TEXT_LENGTH))
                         .addDetails(Any.pack(decision))
                         .build();
         return Base64.getEncoder().withoutPadding().encodeToString(details.toByteArray());
+    }
+
+    /** Halves the lists of a decision until it fits into a trailer. */
+    static PlacementDecision abbreviate(PlacementDecision decision) {
+        PlacementDecision result = decision;
+        for (int kept = Math.max(decision.getVerdictsCount(), decision.getClustersCount());
+                kept > 0 && result.getSerializedSize() > MAX_DECISION_BYTES;
+                kept /= 2) {
+            result =
+                    decision.toBuilder()
+                            .setReason(
+                                    FailureStatus.abbreviate(
+                                            decision.getReason(), MAX_DETAIL_TEXT_LENGTH))
+                            .clearVerdicts()
+                            .addAllVerdicts(Iterables.limit(decision.getVerdictsList(), kept / 2))
+                            .clearClusters()
+                            .addAllClusters(Iterables.limit(decision.getClustersList(), kept / 2))
+                            .build();
+        }
+        return result;
     }
 
     static GrpcStatus statusOf(Throwable failure) {

@@ -92,7 +92,7 @@ final class ReplicaRpcHandler {
         for (ResourceType type : types) {
             store.listAt(type, Namespace.NONE, snapshotRevision).items().forEach(batcher::add);
         }
-        batcher.flush(snapshotRevision);
+        batcher.flush(snapshotRevision, !store.hasQuorum());
         responses.attach(store.watch(types, Namespace.NONE, snapshotRevision, batcher));
         vertx.setPeriodic(
                 HEARTBEAT_INTERVAL.toMillis(),
@@ -124,7 +124,7 @@ final class ReplicaRpcHandler {
         private void add(StoredObject object, boolean removed, Revision revision) {
             ByteString content = UnsafeByteOperations.unsafeWrap(object.content().toBytes());
             if (pendingBytes > 0 && pendingBytes + content.size() > MAX_BATCH_BYTES) {
-                sendBatch(Revision.ZERO);
+                sendBatch(Revision.ZERO, false);
             }
             pendingBytes += content.size();
             pending.add(
@@ -143,8 +143,8 @@ final class ReplicaRpcHandler {
         }
 
         /** Sends the pending changes and marks the stream as complete up to {@code revision}. */
-        void flush(Revision revision) {
-            sendBatch(revision);
+        void flush(Revision revision, boolean unconfirmed) {
+            sendBatch(revision, unconfirmed);
             sentRevision.set(revision.value());
         }
 
@@ -152,10 +152,11 @@ final class ReplicaRpcHandler {
          * Sends the pending changes. Revision zero tells the client that the snapshot or batch
          * continues in a later response.
          */
-        private void sendBatch(Revision revision) {
+        private void sendBatch(Revision revision, boolean unconfirmed) {
             responses.write(() ->
                     FollowResponse.newBuilder()
                             .addAllChanges(pending)
+                            .setUnconfirmed(unconfirmed)
                             .setRevision(revision.value())
                             .build());
             pending.clear();
@@ -181,7 +182,7 @@ final class ReplicaRpcHandler {
             for (WatchEvent event : events) {
                 add(event.object(), event.type() == WatchEvent.Type.DELETED, event.revision());
             }
-            flush(events.getLast().revision());
+            flush(events.getLast().revision(), false);
         }
 
         @Override

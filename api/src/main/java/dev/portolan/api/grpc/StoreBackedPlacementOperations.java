@@ -140,7 +140,7 @@ public final class StoreBackedPlacementOperations implements PlacementOperations
         }
         // Validate all manifests before storing any, and store all before waiting for decisions.
         for (String manifest : request.getManifestsList()) {
-            manifestWriter.dryRun(ManifestWriter.parse(manifest), caller);
+            var _ = preview(manifest, caller);
         }
         for (String manifest : request.getManifestsList()) {
             manifestWriter.apply(

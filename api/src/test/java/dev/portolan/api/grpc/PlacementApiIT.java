@@ -291,6 +291,27 @@ final class PlacementApiIT {
         await().atMost(TIMEOUT).until(() -> federation.store().openWatches() == initialWatches);
     }
 
+    @Test
+    void aBatchWithAnUnselectedObjectStoresNothing() throws Exception {
+        var request =
+                PlaceBatchRequest.newBuilder()
+                        .addManifests(deployment("first", 1))
+                        .addManifests(
+"""
+{"apiVersion": "v1", "kind": "Secret",
+ "metadata": {"namespace": "shop", "name": "unselected"}}
+""")
+                        .build();
+
+        assertThat(
+                        client.status(
+                                PlacementServiceGrpcClient.PlaceBatch,
+                                request,
+                                PlacementApiFixture.ADMIN_TOKEN))
+                .isEqualTo(GrpcStatus.FAILED_PRECONDITION);
+        assertThat(federation.deployment("first")).isEmpty();
+    }
+
     private static PlaceResponse place(String manifest, boolean dryRun) throws Exception {
         return client.call(
                 PlacementServiceGrpcClient.Place,

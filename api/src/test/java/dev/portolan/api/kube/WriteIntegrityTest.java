@@ -22,6 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Tests that writes have no unintended effects, such as removing a namespace that still has
@@ -31,6 +33,11 @@ import java.util.Map;
 class WriteIntegrityTest {
     private static final String SHOP = "/api/v1/namespaces/shop";
     private static final String SECRET = SHOP + "/secrets/a";
+    private static final String POLICY =
+            "/apis/portolan.dev/v1alpha1/namespaces/shop/placementpolicies/a";
+    private static final String POLICY_SPEC =
+            "'spec': {'resourceSelectors': [{'apiVersion': 'v1', 'kind': 'Secret'}], 'replicas':"
+                    + " {}}";
     private static final String SERVICE = SHOP + "/services/a";
 
     private final InProcessApiClient api = new InProcessApiClient();
@@ -150,6 +157,78 @@ class WriteIntegrityTest {
 
         assertThat(apply(path, "owner", "spec: {endpoint: \"https://a/\\n\"}").text("message"))
                 .contains("must match");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"annotations: {'a b': c}", "finalizers: [a/b/c]"})
+    void refusesMalformedMetadataInOurOwnKinds(String metadata) {
+        var response =
+                apply(POLICY, "owner", "{metadata: {" + metadata + "}, " + POLICY_SPEC + "}");
+
+        assertThat(response.code()).isEqualTo(422);
+        assertThat(response.text("message")).contains("optional domain prefix");
+    }
+
+    @Test
+    void writingTheSameManifestAgainKeepsTheGeneration() {
+        String manifest = ("{'metadata': {'name': 'a'}, " + POLICY_SPEC + "}").replace('\'', '"');
+        String version = apply(POLICY, "owner", manifest).text("metadata", "resourceVersion");
+
+        var response =
+                api.put(
+                        POLICY,
+                        Document.parse(manifest)
+                                .edit(root ->
+                                        root.withObject("/metadata")
+                                                .put("resourceVersion", version))
+                                .toJson());
+
+        assertThat(response.json().at("metadata", "generation").asInt()).isEqualTo(1);
+    }
+
+    @Test
+    void theWritersOfAStatusLeaveFieldManagersForTheOwner() {
+        apply(SERVICE, "owner", "spec: {ports: [{port: 80}]}");
+        for (int i = 0; i < 130; i++) {
+            apply(SERVICE + "/status", "writer-" + i, "status: {loadBalancer: {ingress: []}}");
+        }
+
+        assertThat(apply(SERVICE, "new-owner", "metadata: {labels: {a: b}}").code()).isEqualTo(200);
+    }
+
+    @Test
+    void refusesAnOverlongFieldManager() {
+        assertThat(apply(SECRET, "m".repeat(129), "metadata: {labels: {c: d}}").code())
+                .isEqualTo(422);
+    }
+
+    @Test
+    void refusesAnObjectThatOnlyItsDefaultsMakeTooLargeToPatch() {
+        String containers =
+                IntStream.range(0, 12_000)
+                        .mapToObj("{'name': 'c%d', 'image': 'a'}"::formatted)
+                        .collect(Collectors.joining(","));
+
+        api.expect(
+                413,
+                "root",
+                "POST",
+                "/apis/apps/v1/namespaces/shop/deployments",
+"""
+{'metadata': {'name': 'a'}, 'spec': {'selector': {'matchLabels': {'a': 'b'}},
+  'template': {'metadata': {'labels': {'a': 'b'}}, 'spec': {'containers': [%s]}}}}
+"""
+                        .formatted(containers));
+    }
+
+    @Test
+    void aLimitedDeletionOfACollectionCanBeContinued() {
+        apply(SHOP + "/secrets/b", "owner", "data: {k: YQ==}");
+
+        String token = api.delete(SHOP + "/secrets?limit=1", "").text("metadata", "continue");
+        api.delete(SHOP + "/secrets?limit=1&continue=" + token, "");
+
+        assertThat(api.get(SHOP + "/secrets/b").code()).isEqualTo(404);
     }
 
     private InProcessApiClient.Response apply(String path, String manager, String yaml) {

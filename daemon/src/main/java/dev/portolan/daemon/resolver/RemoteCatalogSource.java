@@ -148,6 +148,7 @@ public final class RemoteCatalogSource implements CatalogListWatcher, AutoClosea
             while (initialResponses.getLast().getRevision() == 0) {
                 initialResponses.add(opened.next());
             }
+            serverLacksQuorum = initialResponses.getLast().getUnconfirmed();
             synced = true;
             return new Listing(
                     new Revision(initialResponses.getLast().getRevision()),

@@ -348,20 +348,32 @@ class LoginAndAuditIT {
     @Test
     void recordsTheObjectsThatAFailedGrpcCallWrote() throws Exception {
         assumeFalse(USE_KUBE_APISERVER);
+        api.send(
+                ADMIN_TOKEN,
+                "POST",
+                "/apis/portolan.dev/v1alpha1/namespaces/default/placementpolicies",
+"""
+{'metadata': {'name': 'twice'}, 'spec': {'resourceSelectors': [
+  {'apiVersion': 'v1', 'kind': 'Service', 'name': 'twice'}]}}
+""");
+        // Each manifest is valid until the other one is stored.
+        String manifest = "apiVersion: v1\nkind: Service\nmetadata: {name: twice}\nspec: ";
         var batch =
                 PlaceBatchRequest.newBuilder()
-                        .addManifests(
-                                "apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: unplaced}")
+                        .addManifests(manifest + "{ports: [{port: 80}]}")
+                        .addManifests(manifest + "{clusterIP: None}")
                         .build();
         try (var caller = node.grpcCaller()) {
-            assertThatThrownBy(() -> caller.call(PlacementServiceGrpcClient.PlaceBatch, batch))
-                    .hasMessageContaining("no policy selects");
+            await().untilAsserted(() ->
+                    assertThatThrownBy(
+                                    () -> caller.call(PlacementServiceGrpcClient.PlaceBatch, batch))
+                            .hasMessageContaining("may not change"));
         }
 
         await().untilAsserted(() ->
                 assertThat(read(log))
                         .extracting(AuditEvents::summary)
-                        .contains("admin patch serviceaccounts/unplaced 201"));
+                        .contains("admin patch services/twice 201"));
     }
 
     @Test

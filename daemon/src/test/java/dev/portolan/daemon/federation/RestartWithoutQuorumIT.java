@@ -92,7 +92,6 @@ class RestartWithoutQuorumIT {
                                     .hasSize(1));
             await().atMost(AWAIT_TIMEOUT).until(() -> restarted.dns().catalog().isStale());
             RemoteCatalogSource follower = startFollower(restarted);
-            await().atMost(AWAIT_TIMEOUT).until(() -> !follower.isConfirmed());
 
             start(1);
 
@@ -105,8 +104,7 @@ class RestartWithoutQuorumIT {
 
     /**
      * Starts replicating the service catalog from a node, as a standalone DNS resolver does. This
-     * follower takes no part in Raft. Its copy counts as confirmed until the node reports that it
-     * has no quorum.
+     * follower takes no part in Raft.
      */
     private RemoteCatalogSource startFollower(PortolanNode node) throws Exception {
         var caller =
@@ -118,7 +116,7 @@ class RestartWithoutQuorumIT {
                         new RemoteCatalogSource(
                                 caller, CatalogCacheFile.open(directory.resolve("kept"))));
         assertThat(follower.list().revision()).isNotEqualTo(Revision.ZERO);
-        assertThat(follower.isConfirmed()).isTrue();
+        assertThat(follower.isConfirmed()).isFalse();
         lifecycle.add(
                 "watch",
                 follower.watch(

@@ -60,6 +60,7 @@ final class AdmissionPipeline {
      */
     static Decoded decode(ServedKind kind, ObjectNode object, ApiRequest request) {
         ObjectLimits.check(object);
+        ObjectLimits.checkFieldManager(request);
         RequestCost.lockIfLargeObject(() -> Document.wrap(object).weight());
         ValidationReport report =
                 kind.applied()

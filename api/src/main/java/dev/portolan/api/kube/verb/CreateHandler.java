@@ -140,7 +140,7 @@ final class CreateHandler {
      */
     StoredObject persist(ResourceRequest request, Document admitted) {
         Document content = VersionConversion.stored(request.kind(), admitted);
-        ObjectLimits.check(content.node());
+        ObjectLimits.checkServed(request.kind(), content);
         ResourceKey key = request.key(content.name());
         if (!request.isDryRun()) {
             return store.create(key, content);

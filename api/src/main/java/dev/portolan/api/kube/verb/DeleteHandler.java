@@ -111,8 +111,7 @@ final class DeleteHandler {
                 }
             }
         }
-        ListPage result =
-                new ListPage(page.revision(), deleted, Optional.empty(), page.remaining());
+        ListPage result = new ListPage(page.revision(), deleted, page.next(), page.remaining());
         return request.renderer(clock.instant()).renderList(result, List.of());
     }
 

@@ -8,6 +8,7 @@ import dev.portolan.api.defaults.KindDefaults;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ResponseJson;
+import dev.portolan.api.schema.SchemaDefaults;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
@@ -24,7 +25,7 @@ import java.util.Set;
  * status. The methods do no I/O, but modify the JSON trees passed to them.
  */
 final class MetadataRules {
-    private static final Set<String> NON_SPEC_FIELDS = Set.of("metadata", "status");
+    private static final Set<String> NON_SPEC_FIELDS = Set.of("apiVersion", "metadata", "status");
     private static final Set<String> MAP_FIELDS = Set.of("labels", "annotations");
     private static final List<String> SERVER_MANAGED_FIELDS =
             List.of(
@@ -165,7 +166,10 @@ final class MetadataRules {
                 specChanged(old.node(), result)
                         && specChanged(
                                 KindDefaults.served(kind, old).node(),
-                                KindDefaults.served(kind, Document.wrap(result)).node());
+                                KindDefaults.served(
+                                                kind,
+                                                SchemaDefaults.apply(kind, Document.wrap(result)))
+                                        .node());
         if (changed || (statusIsSpec && !old.at("status").equals(result.path("status")))) {
             metadata.put("generation", old.at("metadata", "generation").asLong(0) + 1);
         }
