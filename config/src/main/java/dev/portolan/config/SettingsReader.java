@@ -25,6 +25,12 @@ import java.util.stream.Stream;
  */
 final class SettingsReader {
     private static final String ENVIRONMENT_PREFIX = "PORTOLAN_";
+
+    /** The variables that a kubelet sets for each Service of a pod's namespace. */
+    private static final Pattern SERVICE_LINK =
+            Pattern.compile(
+                    "\\w+_(SERVICE_(HOST|PORT\\w*)=|PORT_\\d+_(TCP|UDP|SCTP)\\w*=|PORT=(tcp|udp|sctp)://).*");
+
     private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|m|h)");
 
     private final Map<String, SettingValue> fileValues;
@@ -40,7 +46,8 @@ final class SettingsReader {
         this.flags = sources.flags();
         sources.environment()
                 .forEach((name, value) -> {
-                    if (name.startsWith(ENVIRONMENT_PREFIX)) {
+                    if (name.startsWith(ENVIRONMENT_PREFIX)
+                            && !SERVICE_LINK.matcher(name + "=" + value).matches()) {
                         environment.put(name, value);
                     }
                 });

@@ -272,6 +272,23 @@ class ConfigReaderTest {
         assertThat(HostPort.parse(text)).isEqualTo(new HostPort(host, port)).hasToString(text);
     }
 
+    @Test
+    void ignoresTheServiceLinksOfAPod() {
+        var links =
+                Map.of(
+                        "PORTOLAN_SERVICE_HOST",
+                        "10.0.0.1",
+                        "PORTOLAN_SERVICE_PORT_API",
+                        "8443",
+                        "PORTOLAN_DNS_PORT",
+                        "udp://10.0.0.2:53",
+                        "PORTOLAN_PORT_8443_TCP_ADDR",
+                        "10.0.0.1");
+
+        assertThat(ConfigReader.read(new ConfigSources("", "", links, Map.of())))
+                .isInstanceOf(ConfigResult.Valid.class);
+    }
+
     private static PortolanConfig readValid(String yaml) {
         return switch (ConfigReader.read(ConfigSources.ofFile("portolan.yaml", yaml))) {
             case ConfigResult.Valid valid -> valid.config();

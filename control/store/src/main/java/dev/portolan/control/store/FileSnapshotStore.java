@@ -108,7 +108,7 @@ public final class FileSnapshotStore implements StateSnapshotStore {
      */
     public static LoadedSnapshot readOffline(Path directory, byte[] snapshotData) {
         return referencedIndex(snapshotData)
-                .map(fileIndex -> read(SnapshotDirectory.open(directory), fileIndex))
+                .map(fileIndex -> read(SnapshotDirectory.inspect(directory), fileIndex))
                 .orElseThrow(() ->
                         new SnapshotException("the Raft snapshot names no file in " + directory));
     }

@@ -43,15 +43,19 @@ public final class SnapshotDirectory implements SnapshotSource {
     }
 
     SnapshotDirectory(Disk disk, int chunkBytes) {
+        this(disk, chunkBytes, true);
+    }
+
+    private SnapshotDirectory(Disk disk, int chunkBytes, boolean removesIncomplete) {
         this.disk = disk;
         this.chunkBytes = chunkBytes;
         try {
             for (String name : disk.listFiles()) {
-                if (name.endsWith(TEMP_SUFFIX)) {
+                if (!name.endsWith(TEMP_SUFFIX)) {
+                    indexOf(name).ifPresent(completeIndexes::add);
+                } else if (removesIncomplete) {
                     LOG.info("snapshot={} removed=true cause=\"incomplete file\"", name);
                     disk.delete(name);
-                } else {
-                    indexOf(name).ifPresent(completeIndexes::add);
                 }
             }
         } catch (IOException e) {
@@ -65,8 +69,18 @@ public final class SnapshotDirectory implements SnapshotSource {
      * @throws UncheckedIOException if the directory cannot be used
      */
     public static SnapshotDirectory open(Path directory) {
+        return open(directory, true);
+    }
+
+    /** Like {@link #open(Path)}, but deletes nothing. */
+    public static SnapshotDirectory inspect(Path directory) {
+        return open(directory, false);
+    }
+
+    private static SnapshotDirectory open(Path directory, boolean removesIncomplete) {
         try {
-            return new SnapshotDirectory(LocalDisk.at(directory), SnapshotFormat.CHUNK_BYTES);
+            return new SnapshotDirectory(
+                    LocalDisk.at(directory), SnapshotFormat.CHUNK_BYTES, removesIncomplete);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot open the snapshot directory " + directory, e);
         }

@@ -186,6 +186,17 @@ class SnapshotDirectoryTest {
         assertThat(disk.listFiles()).containsExactly("state-9.snapshot");
     }
 
+    @Test
+    void onlyTheOwnerRemovesIncompleteFiles(@TempDir Path directory) throws IOException {
+        Path incomplete = Files.createFile(directory.resolve("state-5.snapshot.unfinished"));
+
+        assertThat(SnapshotDirectory.inspect(directory).indexes()).isEmpty();
+        assertThat(incomplete).exists();
+
+        assertThat(SnapshotDirectory.open(directory).indexes()).isEmpty();
+        assertThat(incomplete).doesNotExist();
+    }
+
     private static int stepsToWrite(byte[] content) {
         MemoryDisk scratchDisk = new MemoryDisk();
         write(new SnapshotDirectory(scratchDisk, CHUNK_BYTES), INDEX_5, content);
