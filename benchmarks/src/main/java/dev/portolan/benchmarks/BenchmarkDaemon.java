@@ -20,15 +20,21 @@ public record BenchmarkDaemon(ChildProcess process, ControlClient api) implement
     /** Returns once the API of a node that has just been started serves. */
     public static BenchmarkDaemon await(DaemonLauncher launcher, ChildProcess process)
             throws IOException {
-        Path kubeconfig =
-                process.await(
-                        Duration.ofMinutes(2),
-                        "the daemon's kubeconfig",
-                        () ->
-                                Optional.of(launcher.kubeconfig())
-                                        .filter(file -> file.toFile().length() > 0));
-        return new BenchmarkDaemon(
-                process, new ControlClient(UserKubeconfig.find(kubeconfig.toString(), Map.of())));
+        try {
+            Path kubeconfig =
+                    process.await(
+                            Duration.ofMinutes(2),
+                            "the daemon's kubeconfig",
+                            () ->
+                                    Optional.of(launcher.kubeconfig())
+                                            .filter(file -> file.toFile().length() > 0));
+            return new BenchmarkDaemon(
+                    process,
+                    new ControlClient(UserKubeconfig.find(kubeconfig.toString(), Map.of())));
+        } catch (RuntimeException e) {
+            process.close();
+            throw e;
+        }
     }
 
     public void create(String collection, String json) {

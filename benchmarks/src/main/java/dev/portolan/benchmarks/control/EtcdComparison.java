@@ -57,11 +57,17 @@ final class EtcdComparison {
     private record StoreUnderTest(KeyValueCluster store, KeyValueClient client, H2loadClient h2load)
             implements AutoCloseable {
         static StoreUnderTest of(KeyValueCluster store, Path directory) throws IOException {
-            KeyValueClient client = KeyValueClient.connect(store.awaitLeaderPort(), CONNECTIONS);
-            Path clientDirectory =
-                    Files.createDirectories(directory.resolve("client-" + store.name()));
-            return new StoreUnderTest(
-                    store, client, new H2loadClient(store, client, clientDirectory, VALUE));
+            try {
+                KeyValueClient client =
+                        KeyValueClient.connect(store.awaitLeaderPort(), CONNECTIONS);
+                Path clientDirectory =
+                        Files.createDirectories(directory.resolve("client-" + store.name()));
+                return new StoreUnderTest(
+                        store, client, new H2loadClient(store, client, clientDirectory, VALUE));
+            } catch (IOException | RuntimeException e) {
+                store.close();
+                throw e;
+            }
         }
 
         double saturate(Scenario scenario, Duration duration) throws IOException {

@@ -1,5 +1,6 @@
 package dev.portolan.chaos.dns;
 
+import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
 /**
@@ -25,6 +26,9 @@ final class QueryPacketGenerator {
     /** The total size that the options of one OPT record can reach in rare cases. */
     private static final int MAX_OPTIONS_BYTES = 40_000;
 
+    /** The largest length that TCP's prefix can express. */
+    private static final int MAX_PACKET_BYTES = 0xffff;
+
     private final QueryNameGenerator names;
 
     QueryPacketGenerator(QueryNameGenerator names) {
@@ -39,7 +43,7 @@ final class QueryPacketGenerator {
                 packet = PacketMutation.pickRandom(random).mutate(packet, random);
             }
         }
-        return packet;
+        return Arrays.copyOf(packet, Math.min(packet.length, MAX_PACKET_BYTES));
     }
 
     private byte[] query(RandomGenerator random) {
