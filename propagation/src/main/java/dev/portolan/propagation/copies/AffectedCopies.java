@@ -57,9 +57,11 @@ final class AffectedCopies {
         }
         Set<ResourceKey> keys = new HashSet<>(change.rerenderedIn(member));
         Set<ResourceKey> prerequisites = new HashSet<>();
+        Set<ResourceKey> placedBefore = before.byMember().get(member);
+        Set<ResourceKey> placed = after.byMember().get(member);
         for (ResourceKey key : change.desired()) {
-            boolean wasPlaced = before.membersOf(key).contains(member);
-            boolean isPlaced = after.membersOf(key).contains(member);
+            boolean wasPlaced = placedBefore.contains(key);
+            boolean isPlaced = placed.contains(key);
             if (wasPlaced
                     || isPlaced
                     || view.managedObjects().containsKey(key)
@@ -80,9 +82,8 @@ final class AffectedCopies {
                                 before.holds().unreadable(), after.holds().unreadable()));
         for (ResourceKey key : change.objects()) {
             // The template of a copy without a Placement decides whether the copy stays.
-            if (!after.membersOf(key).contains(member)
-                    && (view.managedObjects().containsKey(key)
-                            || after.isPrerequisite(key, member))) {
+            if ((view.managedObjects().containsKey(key) || after.isPrerequisite(key, member))
+                    && !placed.contains(key)) {
                 keys.add(key);
             }
             if (ControlSettings.isPolicy(key)
@@ -93,9 +94,7 @@ final class AffectedCopies {
         for (Namespace namespace : unheld) {
             Set<ResourceKey> copies = view.managedObjects().keySet();
             (namespace.isNone() ? copies : ResourceRanges.inNamespace(copies, namespace))
-                    .stream()
-                            .filter(key -> !after.membersOf(key).contains(member))
-                            .forEach(keys::add);
+                    .stream().filter(key -> !placed.contains(key)).forEach(keys::add);
         }
         return keys;
     }

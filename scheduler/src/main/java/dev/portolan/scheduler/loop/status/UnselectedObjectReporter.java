@@ -3,7 +3,9 @@ package dev.portolan.scheduler.loop.status;
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
 import dev.portolan.scheduler.loop.step.SchedulingEffect;
@@ -19,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Records one {@code NotSelected} warning event for each object that no policy selects. The warning
@@ -62,7 +65,10 @@ public final class UnselectedObjectReporter {
             return List.of();
         }
         Set<ResourceKey> propagatedAsDependency =
-                cache.placements().values().stream()
+                due.stream()
+                        .map(entry -> entry.getValue().template().namespace())
+                        .distinct()
+                        .flatMap(namespace -> possibleUsers(cache, namespace))
                         .flatMap(UnselectedObjectReporter::dependencies)
                         .collect(Collectors.toSet());
         List<SchedulingEffect> effects = new ArrayList<>();
@@ -103,7 +109,14 @@ public final class UnselectedObjectReporter {
                 + object.kind();
     }
 
-    private static java.util.stream.Stream<ResourceKey> dependencies(Placement placement) {
+    private static Stream<Placement> possibleUsers(ClusterCache cache, Namespace namespace) {
+        return namespace.isNone()
+                ? cache.placements().values().stream()
+                : cache.keys(ResourceType.PLACEMENTS, namespace).stream()
+                        .flatMap(key -> cache.placement(key).stream());
+    }
+
+    private static Stream<ResourceKey> dependencies(Placement placement) {
         return placement.spec().dependencies().stream()
                 .map(dependency -> dependency.key(placement.namespace()));
     }
