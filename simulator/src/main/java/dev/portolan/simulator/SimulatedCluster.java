@@ -274,6 +274,14 @@ public final class SimulatedCluster implements AutoCloseable {
         suspendSteps("pause");
     }
 
+    /**
+     * Stops or continues the controllers, while the API serves on. They visit all objects after
+     * each change, so a bulk load is much cheaper without them.
+     */
+    public void setControllersRunning(boolean running) {
+        driver.setControllersRunning(running);
+    }
+
     /** Resumes a paused member. */
     public synchronized void resume() {
         requireState(Lifecycle.PAUSED, "resumed");

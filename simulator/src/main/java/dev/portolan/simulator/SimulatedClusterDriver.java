@@ -53,6 +53,7 @@ final class SimulatedClusterDriver implements AutoCloseable {
     private Duration sleepTime = Duration.ZERO; // driver thread only
     private volatile ResourceStore.@Nullable Subscription watch;
     private volatile @Nullable Thread thread;
+    private volatile boolean runsControllers = true;
 
     SimulatedClusterDriver(
             ClusterName member,
@@ -71,6 +72,10 @@ final class SimulatedClusterDriver implements AutoCloseable {
 
     void onTick(Runnable listener) {
         tickListeners.add(listener);
+    }
+
+    void setControllersRunning(boolean running) {
+        runsControllers = running;
     }
 
     void start() {
@@ -106,11 +111,11 @@ final class SimulatedClusterDriver implements AutoCloseable {
         Instant now = clock.instant();
         Instant next = now.plusMillis(TICK_MILLIS);
         try {
-            if (changed.getAndSet(false) || !now.isBefore(controllersDue)) {
+            if (runsControllers && (changed.getAndSet(false) || !now.isBefore(controllersDue))) {
                 controllersDue = controllers.step(now).orElse(Instant.MAX);
                 journals.syncPods(JournalingPod.listFrom(store));
             }
-            if (controllersDue.isBefore(next)) {
+            if (runsControllers && controllersDue.isBefore(next)) {
                 next = controllersDue;
             }
             if (!now.isBefore(nextTick)) {

@@ -1,5 +1,7 @@
 package dev.portolan.benchmarks.members;
 
+import com.google.common.collect.Lists;
+
 import dev.portolan.benchmarks.BenchmarkDaemon;
 import dev.portolan.benchmarks.BenchmarkPoller;
 import dev.portolan.benchmarks.BenchmarkSuite;
@@ -27,6 +29,7 @@ import java.util.stream.IntStream;
 public final class StartSuite implements BenchmarkSuite {
     private static final int WORKLOADS_PER_NAMESPACE = 100;
     private static final int NAMESPACES_PER_STEP = 30;
+    private static final int MEMBERS_PER_STEP = 5;
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final Namespace DEFAULT = Namespace.of("default");
 
@@ -57,7 +60,9 @@ public final class StartSuite implements BenchmarkSuite {
                         "/apis/portolan.dev/v1alpha1/namespaces/default/placementpolicies",
                         POLICY.formatted("everywhere", "Duplicate"));
                 create(daemon, DEFAULT, "web-0");
+                members.all().forEach(member -> member.setControllersRunning(false));
                 load(daemon, members, namespaces);
+                Lists.partition(members.all(), MEMBERS_PER_STEP).forEach(StartSuite::startPods);
                 daemon.awaitIdle();
             }
             Files.delete(launcher.kubeconfig());
@@ -102,6 +107,27 @@ public final class StartSuite implements BenchmarkSuite {
                     .forEach(number -> fill(daemon, Namespace.of("team-" + number)));
             LostMemberSuite.awaitDeployments(members.all(), end * WORKLOADS_PER_NAMESPACE + 1);
         }
+    }
+
+    private static void startPods(List<SimulatedCluster> members) {
+        members.forEach(member -> member.setControllersRunning(true));
+        BenchmarkPoller.untilTrue(
+                TIMEOUT,
+                Duration.ofMillis(200),
+                "the pods",
+                () ->
+                        members.stream()
+                                .flatMap(member ->
+                                        member
+                                                .store()
+                                                .list(
+                                                        ResourceType.DEPLOYMENTS,
+                                                        Namespace.NONE,
+                                                        ReadConsistency.LOCAL)
+                                                .items()
+                                                .stream())
+                                .allMatch(copy ->
+                                        copy.content().at("status", "readyReplicas").asInt() > 0));
     }
 
     private static void fill(BenchmarkDaemon daemon, Namespace namespace) {
