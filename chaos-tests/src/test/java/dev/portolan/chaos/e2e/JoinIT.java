@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.Iterables;
+
 import dev.portolan.model.resource.Document;
 
 import org.junit.jupiter.api.Tag;
@@ -97,12 +99,16 @@ class JoinIT {
     @Tag("long")
     void doctorFindsDamageAndAJoinRepairsIt() {
         LabKubectl beta = federation.member("beta").in("kube-system");
+        int budgets =
+                Iterables.indexOf(
+                        beta.get("clusterrole/portolan:member").items("rules"),
+                        rule -> rule.toString().contains("poddisruptionbudgets"));
         beta.run(
                 "patch",
                 "clusterrole/portolan:member",
                 "--type=json",
                 "-p",
-                "[{op: remove, path: /rules/8}]");
+                "[{op: remove, path: /rules/" + budgets + "}]");
         beta.run("delete", "crd/serviceimports.multicluster.x-k8s.io");
         beta.apply(
                 beta.get("configmap/coredns").toJson().replace("clusterset.local", "other.local"));
