@@ -205,7 +205,7 @@ class WriteIntegrityTest {
     @Test
     void refusesAnObjectThatOnlyItsDefaultsMakeTooLargeToPatch() {
         String containers =
-                IntStream.range(0, 12_000)
+                IntStream.range(0, 8_000)
                         .mapToObj("{'name': 'c%d', 'image': 'a'}"::formatted)
                         .collect(Collectors.joining(","));
 
