@@ -15,7 +15,10 @@ import java.util.Optional;
 public final class KindValidator {
     private KindValidator() {}
 
-    /** Returns true if the rule tables describe this kind. Other kinds have only their schema. */
+    /**
+     * Returns true if the rule tables describe this kind. Of other kinds, only the metadata is
+     * checked here.
+     */
     public static boolean covers(ServedKind kind) {
         return RuleTable.covers(kind);
     }
@@ -43,8 +46,12 @@ public final class KindValidator {
     private static Findings run(ServedKind kind, JsonNode object, JsonNode old) {
         var findings = new Findings();
         Field root = Field.root(object, old, findings);
-        MetadataChecks.objectMetadata(root.get("metadata"));
-        RuleTable.of(kind).check(root);
+        if (covers(kind)) {
+            MetadataChecks.objectMetadata(root.get("metadata"));
+            RuleTable.of(kind).check(root);
+        } else {
+            MetadataChecks.qualifiedNames(root.get("metadata"));
+        }
         return findings;
     }
 }

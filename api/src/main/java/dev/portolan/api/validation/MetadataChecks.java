@@ -21,9 +21,18 @@ final class MetadataChecks {
     /** Checks the metadata of a whole object, except for its name. */
     static void objectMetadata(Field metadata) {
         labels(metadata.get("labels"));
-        annotations(metadata.get("annotations"));
+        qualifiedNames(metadata);
         finalizers(metadata.get("finalizers"));
         ownerReferences(metadata.get("ownerReferences"));
+    }
+
+    /** Checks the syntax of annotation keys and finalizers, which is the same for every kind. */
+    static void qualifiedNames(Field metadata) {
+        annotations(metadata.get("annotations"));
+        Field finalizers = metadata.get("finalizers");
+        finalizers
+                .items()
+                .forEach(finalizer -> TextFormat.QUALIFIED_NAME.check(finalizer.at(finalizers)));
     }
 
     private static void labels(Field labels) {
@@ -47,7 +56,6 @@ final class MetadataChecks {
     private static void finalizers(Field finalizers) {
 
         for (Field finalizer : finalizers.items()) {
-            TextFormat.QUALIFIED_NAME.check(finalizer.at(finalizers));
             if (!finalizer.text().contains("/")
                     && !STANDARD_FINALIZERS.contains(finalizer.text())) {
                 finalizer.invalid(

@@ -2,6 +2,7 @@ package dev.portolan.api.kube;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.body.RequestBodyParser;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -166,7 +168,10 @@ class WriteIntegrityTest {
                 apply(POLICY, "owner", "{metadata: {" + metadata + "}, " + POLICY_SPEC + "}");
 
         assertThat(response.code()).isEqualTo(422);
-        assertThat(response.text("message")).contains("optional domain prefix");
+        assertThat(response.text("message"))
+                .contains(
+                        "metadata." + metadata.substring(0, metadata.indexOf(':')),
+                        "Invalid value");
     }
 
     @Test
@@ -229,6 +234,34 @@ class WriteIntegrityTest {
         api.delete(SHOP + "/secrets?limit=1&continue=" + token, "");
 
         assertThat(api.get(SHOP + "/secrets/b").code()).isEqualTo(404);
+    }
+
+    @Test
+    void anObjectThatAlreadyBreaksTheMetadataRulesCanLoseItsFinalizer() {
+        Document broken =
+                apply(POLICY, "owner", "{metadata: {finalizers: [a.b/c]}, " + POLICY_SPEC + "}")
+                        .json()
+                        .edit(root -> {
+                            root.withObject("/metadata").remove("resourceVersion");
+                            root.withObject("/metadata/annotations").put("a b", "c");
+                            ArrayNode managers = root.withArray("/metadata/managedFields");
+                            for (int i = 0; i < 40; i++) {
+                                managers.add(
+                                        managers.get(0)
+                                                .<ObjectNode>deepCopy()
+                                                .put("manager", "m" + i)
+                                                .put("subresource", "status"));
+                            }
+                        });
+        api.store()
+                .write(
+                        new Write.Update(
+                                new ResourceKey(
+                                        ResourceType.PLACEMENT_POLICIES, Namespace.of("shop"), "a"),
+                                broken,
+                                Optional.empty()));
+
+        assertThat(patch(POLICY, "{'metadata': {'finalizers': null}}").code()).isEqualTo(200);
     }
 
     private InProcessApiClient.Response apply(String path, String manager, String yaml) {

@@ -141,6 +141,9 @@ final class AdmissionPipeline {
                 new ArrayList<>(MetadataValidator.validate(kind, object.path("metadata")));
         CustomResourceRules.addDefaults(resourceRequest, object);
         Document document = SchemaDefaults.apply(kind, Document.wrap(object));
+        if (!KindValidator.covers(kind)) {
+            causes.addAll(KindValidator.validate(kind, document, old).causes());
+        }
         boolean isCustom = CustomResourceRules.governs(kind);
         AdmissionCheck.Review validation =
                 isCustom

@@ -140,7 +140,7 @@ final class CreateHandler {
      */
     StoredObject persist(ResourceRequest request, Document admitted) {
         Document content = VersionConversion.stored(request.kind(), admitted);
-        ObjectLimits.checkServed(request.kind(), content);
+        ObjectLimits.checkServed(request.kind(), content, Document.empty());
         ResourceKey key = request.key(content.name());
         if (!request.isDryRun()) {
             return store.create(key, content);

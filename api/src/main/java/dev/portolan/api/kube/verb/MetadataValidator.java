@@ -5,18 +5,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.schema.SchemaValidator;
 import dev.portolan.api.schema.ServedKind;
-import dev.portolan.api.validation.KindValidator;
 import dev.portolan.model.resource.LabelSyntax;
 import dev.portolan.model.resource.ResourceType;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The validator of an object's name, labels, annotations and finalizers. */
+/** The validator of an object's name, labels and annotations. */
 final class MetadataValidator {
     private static final int MAX_SUBDOMAIN_LENGTH = 253;
     private static final int MAX_DNS_LABEL_LENGTH = 63;
@@ -39,10 +37,9 @@ final class MetadataValidator {
     /** RBAC names only have to be valid path segments, so they may contain colons and capitals. */
     private static final String RBAC_GROUP = "rbac.authorization.k8s.io";
 
-    private static final String QUALIFIED_NAME_RULE =
-            "must be at most 63 letters, digits, '-', '_' and '.', with an optional"
+    private static final String LABEL_KEY_RULE =
+            "a label's key must be at most 63 letters, digits, '-', '_' and '.', with an optional"
                     + " domain prefix, as in example.com/tier";
-    private static final String LABEL_KEY_RULE = "a label's key " + QUALIFIED_NAME_RULE;
     private static final String LABEL_VALUE_RULE =
             "a label's value is at most 63 letters, digits, '-', '_' and '.', and begins and ends"
                     + " with a letter or digit";
@@ -72,27 +69,6 @@ final class MetadataValidator {
             }
             if (label.getValue().isTextual() && !LabelSyntax.isValue(label.getValue().asText())) {
                 causes.add(invalid("metadata.labels", label.getValue().asText(), LABEL_VALUE_RULE));
-            }
-        }
-        if (!KindValidator.covers(kind)) {
-            for (Map.Entry<String, JsonNode> annotation :
-                    metadata.path("annotations").properties()) {
-                if (!LabelSyntax.isKey(annotation.getKey().toLowerCase(Locale.ROOT))) {
-                    causes.add(
-                            invalid(
-                                    "metadata.annotations",
-                                    annotation.getKey(),
-                                    QUALIFIED_NAME_RULE));
-                }
-            }
-            for (JsonNode finalizer : metadata.path("finalizers")) {
-                if (!LabelSyntax.isKey(finalizer.asText())) {
-                    causes.add(
-                            invalid(
-                                    "metadata.finalizers",
-                                    finalizer.asText(),
-                                    QUALIFIED_NAME_RULE));
-                }
             }
         }
         return causes.stream().limit(SchemaValidator.MAX_PROBLEMS).toList();

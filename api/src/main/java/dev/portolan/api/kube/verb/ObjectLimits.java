@@ -32,7 +32,11 @@ final class ObjectLimits {
     private ObjectLimits() {}
 
     /** Checks an object with its defaults, because every later patch applies to that form. */
-    static void checkServed(ServedKind kind, Document stored) {
+    static void checkServed(ServedKind kind, Document stored, Document previous) {
+        // An object that is already above the limit must stay writable for its owner.
+        if (statusManagers(stored) > statusManagers(previous)) {
+            checkCount(statusManagers(stored), MAX_STATUS_MANAGERS, "entries for the status");
+        }
         check(
                 (stored.weight() > LARGE_OBJECT_BYTES ? KindDefaults.served(kind, stored) : stored)
                         .node());
@@ -49,14 +53,16 @@ final class ObjectLimits {
             throw ApiErrors.tooLarge(
                     "the object, with its defaults and managedFields, " + problem.get());
         }
-        JsonNode managers = object.path("metadata").path("managedFields");
-        checkCount(managers.size(), MAX_FIELD_MANAGERS, "entries");
         checkCount(
-                managers.valueStream()
-                        .filter(manager -> manager.path("subresource").asText().equals("status"))
-                        .count(),
-                MAX_STATUS_MANAGERS,
-                "entries for the status");
+                object.path("metadata").path("managedFields").size(),
+                MAX_FIELD_MANAGERS,
+                "entries");
+    }
+
+    private static long statusManagers(Document object) {
+        return object.items("metadata", "managedFields").stream()
+                .filter(manager -> manager.path("subresource").asText().equals("status"))
+                .count();
     }
 
     /**

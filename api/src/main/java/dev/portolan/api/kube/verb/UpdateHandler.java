@@ -130,7 +130,7 @@ final class UpdateHandler {
     Optional<StoredObject> persist(
             ResourceRequest request, StoredObject current, Document admitted) {
         Document next = VersionConversion.stored(request.kind(), admitted);
-        ObjectLimits.checkServed(request.kind(), next);
+        ObjectLimits.checkServed(request.kind(), next, current.content());
         dynamicAdmission.validate(request, admitted, Optional.of(current));
         if (request.isDryRun()) {
             return Optional.of(
