@@ -47,7 +47,9 @@ export function startConsole(user) {
 
   const env = { ...process.env, PATH: `${folder}:${process.env.PATH}` };
   const flags = [`--kubeconfig=${settings.kubeconfigs[user]}`, `--console-port=${settings.consolePort}`];
-  const command = spawn(java, [...options, "console", ...flags], { env, stdio: ["pipe", "pipe", "inherit"] });
+  const command = spawn(java, [...options, "console", ...flags], { env });
+  // With an inherited stream, a command that outlives a crash would keep the caller reading forever.
+  command.stderr.on("data", (chunk) => process.stderr.write(chunk));
   commands.push(command);
   const lines = createInterface(command.stdout)[Symbol.asyncIterator]();
   let printed = 0;
