@@ -2,6 +2,7 @@ package dev.portolan.benchmarks.dns;
 
 import dev.portolan.benchmarks.BenchmarkSuite;
 import dev.portolan.benchmarks.BenchmarkTool;
+import dev.portolan.benchmarks.JmhRunners;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.benchmarks.ScratchDirectory;
 import dev.portolan.control.store.InMemoryStore;
@@ -11,11 +12,6 @@ import dev.portolan.dns.corefile.Corefile;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-
-import org.openjdk.jmh.runner.Runner;
-import org.openjdk.jmh.runner.options.OptionsBuilder;
-import org.openjdk.jmh.runner.options.TimeValue;
-import org.openjdk.jmh.runner.options.VerboseMode;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -86,20 +82,10 @@ public final class DnsSuite implements BenchmarkSuite {
     }
 
     private static ResultRow measureSingleQuery(boolean quick) throws Exception {
-        var options =
-                new OptionsBuilder()
-                        .include(AnswerBenchmark.class.getName())
-                        .forks(quick ? 0 : 2)
-                        .warmupIterations(quick ? 1 : 5)
-                        .warmupTime(TimeValue.seconds(1))
-                        .measurementIterations(quick ? 1 : 5)
-                        .measurementTime(TimeValue.seconds(1))
-                        .shouldFailOnError(true)
-                        .verbosity(VerboseMode.SILENT)
-                        .build();
+        var result = JmhRunners.of(AnswerBenchmark.class, quick).runSingle();
         return ResultRow.atMost(
                 "one A answer from the catalogue: decode, look up, encode",
-                new Runner(options).runSingle().getPrimaryResult().getScore(),
+                result.getPrimaryResult().getScore(),
                 "ns",
                 GOAL_QUERY_NANOS);
     }

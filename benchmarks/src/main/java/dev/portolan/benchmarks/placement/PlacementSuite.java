@@ -1,14 +1,11 @@
 package dev.portolan.benchmarks.placement;
 
 import dev.portolan.benchmarks.BenchmarkSuite;
+import dev.portolan.benchmarks.JmhRunners;
 import dev.portolan.benchmarks.ResultRow;
 
 import org.openjdk.jmh.results.RunResult;
-import org.openjdk.jmh.runner.Runner;
 import org.openjdk.jmh.runner.RunnerException;
-import org.openjdk.jmh.runner.options.OptionsBuilder;
-import org.openjdk.jmh.runner.options.TimeValue;
-import org.openjdk.jmh.runner.options.VerboseMode;
 import org.openjdk.jmh.util.Statistics;
 
 import java.util.HashMap;
@@ -59,19 +56,8 @@ public final class PlacementSuite implements BenchmarkSuite {
 
     /** Runs {@link DecisionBenchmark}, and returns its latency statistics by number of clusters. */
     private static Map<Integer, Statistics> measureDecisions(boolean quick) throws RunnerException {
-        var options =
-                new OptionsBuilder()
-                        .include(DecisionBenchmark.class.getName())
-                        .forks(quick ? 0 : 2)
-                        .warmupIterations(quick ? 1 : 5)
-                        .warmupTime(TimeValue.seconds(1))
-                        .measurementIterations(quick ? 1 : 5)
-                        .measurementTime(TimeValue.seconds(1))
-                        .shouldFailOnError(true)
-                        .verbosity(VerboseMode.SILENT)
-                        .build();
         Map<Integer, Statistics> byClusters = new HashMap<>();
-        for (RunResult result : new Runner(options).run()) {
+        for (RunResult result : JmhRunners.of(DecisionBenchmark.class, quick).run()) {
             byClusters.put(
                     Integer.valueOf(result.getParams().getParam("clusters")),
                     result.getPrimaryResult().getStatistics());
