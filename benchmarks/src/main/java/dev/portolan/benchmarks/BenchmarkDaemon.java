@@ -42,6 +42,15 @@ public record BenchmarkDaemon(ChildProcess process, ControlClient api) implement
                 api.send("POST", collection, "application/json", json), "POST " + collection);
     }
 
+    public void createNamespace(String name) {
+        create(
+                "/api/v1/namespaces",
+                """
+                {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "%s"}}
+                """
+                        .formatted(name));
+    }
+
     /** Sends a strategic merge patch. */
     public void patch(String path, String json) {
         ControlClient.require(

@@ -61,7 +61,7 @@ final class EditorRate {
 
     /** Returns the token of a new ServiceAccount. */
     private static String createEditor(BenchmarkDaemon daemon) {
-        daemon.create("/api/v1/namespaces", "{\"metadata\": {\"name\": \"editors\"}}");
+        daemon.createNamespace("editors");
         daemon.create(NAMESPACE + "/serviceaccounts", "{\"metadata\": {\"name\": \"editor\"}}");
         daemon.create(
                 "/apis/rbac.authorization.k8s.io/v1/namespaces/editors/rolebindings",

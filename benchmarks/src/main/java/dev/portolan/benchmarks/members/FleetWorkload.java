@@ -23,12 +23,7 @@ record FleetWorkload(BenchmarkDaemon daemon, String name) {
      * @param policyFields the JSON fields of the policy's spec besides its resource selector
      */
     void create(String policyFields, Consumer<ObjectNode> editDeployment) {
-        daemon.create(
-                "/api/v1/namespaces",
-                """
-                {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "%s"}}
-                """
-                        .formatted(name));
+        daemon.createNamespace(name);
         daemon.create(
                 collection("/apis/portolan.dev/v1alpha1", "placementpolicies"),
                 """

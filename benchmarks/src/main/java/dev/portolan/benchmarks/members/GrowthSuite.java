@@ -124,12 +124,7 @@ public final class GrowthSuite implements BenchmarkSuite {
     }
 
     private static int fill(BenchmarkDaemon daemon, int namespace) {
-        daemon.create(
-                "/api/v1/namespaces",
-                """
-                {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "team-%d"}}
-                """
-                        .formatted(namespace));
+        daemon.createNamespace("team-" + namespace);
         for (int i = 0; i < DEPLOYMENTS_PER_NAMESPACE; i++) {
             String name = "web-" + i;
             daemon.create(

@@ -99,8 +99,7 @@ public final class ProtectedIdleSuite implements BenchmarkSuite {
     private static void protect(BenchmarkDaemon daemon, int number) {
         String namespace = "team-" + number / APPLICATIONS_PER_NAMESPACE;
         if (number % APPLICATIONS_PER_NAMESPACE == 0) {
-            daemon.create(
-                    "/api/v1/namespaces", "{\"metadata\": {\"name\": \"" + namespace + "\"}}");
+            daemon.createNamespace(namespace);
         }
         daemon.create(
                 "/apis/apps/v1/namespaces/" + namespace + "/statefulsets",
