@@ -22,8 +22,6 @@ public record ResultRow(
     public sealed interface Goal {
         boolean isMetBy(double value);
 
-        double bound();
-
         record AtMost(double bound) implements Goal {
             @Override
             public boolean isMetBy(double value) {

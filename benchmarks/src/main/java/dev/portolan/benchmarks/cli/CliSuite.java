@@ -1,5 +1,7 @@
 package dev.portolan.benchmarks.cli;
 
+import com.google.common.math.Quantiles;
+
 import dev.portolan.benchmarks.BenchmarkSuite;
 import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.DaemonLauncher;
@@ -11,7 +13,6 @@ import dev.portolan.cli.client.ConditionPoller;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -104,13 +105,9 @@ final class CliSuite implements BenchmarkSuite {
         return ResultRow.atMost(
                         "portolan %s, from the %s: median elapsed time"
                                 .formatted(command.words(), launcher.name()),
-                        median(elapsed),
+                        Quantiles.median().compute(elapsed),
                         "s",
                         command.goalSeconds())
-                .withPeer("its own CPU time: %.2f s", median(cpu));
-    }
-
-    private static double median(double[] values) {
-        return Arrays.stream(values).sorted().toArray()[values.length / 2];
+                .withPeer("its own CPU time: %.2f s", Quantiles.median().compute(cpu));
     }
 }

@@ -1,5 +1,6 @@
 package dev.portolan.benchmarks.control;
 
+import com.google.common.math.Quantiles;
 import com.google.protobuf.ByteString;
 
 import dev.portolan.benchmarks.LoadGenerator;
@@ -8,7 +9,6 @@ import dev.portolan.benchmarks.ResultRow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -42,13 +42,11 @@ final class SnapshotPauseBenchmark {
                 snapshotMillis.add(maxWriteMillis(client, duration));
                 snapshot.join();
             }
-            Collections.sort(baselineMillis);
-            Collections.sort(snapshotMillis);
             String label =
                     "longest write while a snapshot of %,d objects of 2 KB is taken"
                             .formatted(count);
-            return ResultRow.atMost(label, snapshotMillis.get(rounds / 2), "ms", 50)
-                    .withPeer("%.3g ms without", baselineMillis.get(rounds / 2));
+            return ResultRow.atMost(label, Quantiles.median().compute(snapshotMillis), "ms", 50)
+                    .withPeer("%.3g ms without", Quantiles.median().compute(baselineMillis));
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.portolan.benchmarks.dns;
 
+import com.google.common.math.Quantiles;
+
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.DaemonLauncher;
@@ -21,7 +23,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 
@@ -71,17 +72,15 @@ final class ColdStartBenchmark {
                 throughputRatios[i] = early / generator.run(port, SAMPLE_DURATION).perSecond();
             }
         }
-        Arrays.sort(seconds);
-        Arrays.sort(throughputRatios);
         return List.of(
                 ResultRow.atMost(
                         "cold start of a resolver: from the command to the first answer",
-                        seconds[seconds.length / 2],
+                        Quantiles.median().compute(seconds),
                         "s",
                         GOAL_SECONDS),
                 ResultRow.atLeast(
                         "throughput 2 s after a cold start, as a share of the steady state",
-                        throughputRatios[throughputRatios.length / 2],
+                        Quantiles.median().compute(throughputRatios),
                         "x",
                         GOAL_THROUGHPUT_RATIO));
     }

@@ -45,7 +45,7 @@ public final class GrowthFloorSuite implements BenchmarkSuite {
             String label =
                     places ? "a relay that also places and writes a fixed status" : "a bare relay";
             rows.accept(
-                    ResultRow.of(
+                    ResultRow.atMost(
                             String.format(
                                     Locale.ROOT,
                                     "CPU for loading each of %,d Deployments, of %s",
@@ -53,7 +53,7 @@ public final class GrowthFloorSuite implements BenchmarkSuite {
                                     label),
                             cpuMillis(size, places) / size,
                             "ms",
-                            new ResultRow.Goal.AtMost(8)));
+                            8));
         }
     }
 

@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
@@ -68,12 +67,12 @@ public final class GrowthSuite implements BenchmarkSuite {
     @Override
     public void run(boolean quick, Consumer<ResultRow> rows) throws Exception {
         rows.accept(
-                ResultRow.of(
+                ResultRow.atMost(
                         "the first write after a new daemon reports ready, median",
                         LatencySamples.collect(0, quick ? 1 : 3, _ -> firstWriteMillis())
                                 .quantile(0.5),
                         "ms",
-                        new ResultRow.Goal.AtMost(500)));
+                        500));
         try (var directory = ScratchDirectory.create("portolan-bench-growth");
                 var closer = Closer.create()) {
             var launcher = new DaemonLauncher(directory.path(), "bench");
@@ -179,11 +178,11 @@ public final class GrowthSuite implements BenchmarkSuite {
             }
             loading = loading.plus(growTo(quick ? 500 : 10_000));
             rows.accept(
-                    ResultRow.of(
+                    ResultRow.atMost(
                             atSize("the daemon's CPU for loading each Deployment"),
                             (double) loading.toMillis() / deployments,
                             "ms",
-                            new ResultRow.Goal.AtMost(8)));
+                            8));
             rows.accept(memoryRow(800));
 
             EditCost large = measureEdits(quick ? 20 : 100);
@@ -196,23 +195,19 @@ public final class GrowthSuite implements BenchmarkSuite {
             compare("the daemon's CPU for one edit", large.cpuMillis(), small.cpuMillis(), 30)
                     .forEach(rows);
             rows.accept(
-                    ResultRow.of(
+                    ResultRow.atMost(
                             atSize("ten status changes a second in the members"),
                             measureStatusChanges(),
                             "% of a core",
-                            new ResultRow.Goal.AtMost(10)));
+                            10));
         }
 
         private List<ResultRow> compare(
                 String label, double large, double small, double goalMillis) {
             return List.of(
-                    ResultRow.of(atSize(label), large, "ms", new ResultRow.Goal.AtMost(goalMillis)),
-                    new ResultRow(
-                            atSize(label) + ", against 100",
-                            large / small,
-                            "times",
-                            new ResultRow.Goal.AtMost(1.5),
-                            Optional.of(String.format(Locale.ROOT, "at 100: %.1f ms", small))));
+                    ResultRow.atMost(atSize(label), large, "ms", goalMillis),
+                    ResultRow.atMost(atSize(label) + ", against 100", large / small, "times", 1.5)
+                            .withPeer("at 100: %.1f ms", small));
         }
 
         private String atSize(String label) {
@@ -231,12 +226,9 @@ public final class GrowthSuite implements BenchmarkSuite {
         private ResultRow memoryRow(double goalMebibytes) throws IOException, InterruptedException {
             Thread.sleep(Duration.ofSeconds(quick ? 1 : 35));
             ResidentMemory memory = daemon.memory();
-            return new ResultRow(
-                    atSize("resident memory"),
-                    memory.mebibytes(),
-                    "MiB",
-                    new ResultRow.Goal.AtMost(goalMebibytes),
-                    Optional.of("its own peak: %.0f MiB".formatted(memory.peakMebibytes())));
+            double mebibytes = memory.mebibytes();
+            return ResultRow.atMost(atSize("resident memory"), mebibytes, "MiB", goalMebibytes)
+                    .withPeer("its own peak: %.0f MiB", memory.peakMebibytes());
         }
 
         private EditCost measureEdits(int warmUps) throws Exception {
