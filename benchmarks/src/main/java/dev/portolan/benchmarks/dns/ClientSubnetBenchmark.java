@@ -24,11 +24,10 @@ final class ClientSubnetBenchmark {
         var withoutEcs = new UdpLoadGenerator();
         var withEcs = new UdpLoadGenerator(queries());
         DnsServerProcess portolan = servers.policy();
-        var _ = withEcs.run(portolan.ports().plain(), timing.warmUp());
+        var _ = withEcs.run(portolan, timing.warmUp());
         InterleavedRounds.Load load =
                 (server, duration) ->
-                        (server.equals(portolan) ? withEcs : withoutEcs)
-                                .run(server.ports().plain(), duration);
+                        (server.equals(portolan) ? withEcs : withoutEcs).run(server, duration);
         String label = "UDP, the best 2 of 3 addresses for the client's network, as a share of ";
         return List.of(
                 InterleavedRounds.run(timing, load, portolan, servers.nsd())

@@ -46,8 +46,7 @@ final class EndpointChurnBenchmark {
     private EndpointChurnBenchmark() {}
 
     static List<ResultRow> measure(Path directory, boolean quick) throws Exception {
-        UdpLoadGenerator generator = new UdpLoadGenerator();
-        InterleavedRounds.Load load = (server, time) -> generator.run(server.ports().plain(), time);
+        var load = new UdpLoadGenerator();
         Duration duration = Duration.ofSeconds(quick ? 1 : 6);
         int rounds = quick ? 1 : 7;
         List<RoundResult> withoutChurn = new ArrayList<>();
@@ -61,9 +60,9 @@ final class EndpointChurnBenchmark {
             Path churnFile =
                     directory.resolve("changing.Corefile" + BenchmarkDnsMain.CHURN_FILE_SUFFIX);
             Duration warmUp = Duration.ofSeconds(quick ? 2 : 20);
-            var _ = generator.run(server.ports().plain(), warmUp);
+            var _ = load.run(server, warmUp);
             Files.createFile(churnFile);
-            var _ = generator.run(server.ports().plain(), warmUp);
+            var _ = load.run(server, warmUp);
             Files.delete(churnFile);
             for (int round = 0; round < rounds; round++) {
                 withoutChurn.add(runRound(server, duration, load));

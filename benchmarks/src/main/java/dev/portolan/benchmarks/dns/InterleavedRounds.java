@@ -34,22 +34,16 @@ record InterleavedRounds(Map<String, List<RoundResult>> results) {
         ResponseCount run(DnsServerProcess server, Duration duration) throws IOException;
     }
 
-    static InterleavedRounds run(
-            int rounds, Duration duration, Load load, DnsServerProcess... servers)
+    static InterleavedRounds run(RoundTiming timing, Load load, DnsServerProcess... servers)
             throws IOException {
         Map<String, List<RoundResult>> results = new LinkedHashMap<>();
-        for (int round = 0; round < rounds; round++) {
+        for (int round = 0; round < timing.rounds(); round++) {
             for (DnsServerProcess server : servers) {
                 results.computeIfAbsent(server.name(), name -> new ArrayList<>())
-                        .add(runRound(server, duration, load));
+                        .add(runRound(server, timing.roundDuration(), load));
             }
         }
         return new InterleavedRounds(results);
-    }
-
-    static InterleavedRounds run(RoundTiming timing, Load load, DnsServerProcess... servers)
-            throws IOException {
-        return run(timing.rounds(), timing.roundDuration(), load, servers);
     }
 
     static RoundResult runRound(DnsServerProcess server, Duration duration, Load load)

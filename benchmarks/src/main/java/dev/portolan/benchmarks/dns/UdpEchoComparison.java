@@ -48,11 +48,7 @@ final class UdpEchoComparison {
     /** Compares the throughput. Portolan's UDP path must already be warm. */
     static ResultRow measure(DnsServerProcess portolan, DnsServerProcess echo, boolean quick)
             throws IOException {
-        RoundTiming timing = RoundTiming.of(quick);
-        var generator = new UdpLoadGenerator();
-        InterleavedRounds.Load load =
-                (server, duration) -> generator.run(server.ports().plain(), duration);
-        return InterleavedRounds.run(timing, load, portolan, echo)
+        return InterleavedRounds.run(RoundTiming.of(quick), new UdpLoadGenerator(), portolan, echo)
                 .throughputRow(
                         "UDP, names from a file, as a share of ", portolan, echo, GOAL_RATIO);
     }

@@ -36,9 +36,7 @@ final class UdpLatencyComparison {
         RoundTiming timing = RoundTiming.of(quick);
         DnsServerProcess nsd = servers.nsd();
         DnsServerProcess file = servers.file();
-        double rate =
-                new UdpLoadGenerator().run(nsd.ports().plain(), timing.roundDuration()).perSecond()
-                        / 2;
+        double rate = new UdpLoadGenerator().run(nsd, timing.roundDuration()).perSecond() / 2;
         var generator = new FixedRateUdpGenerator();
         List<int[]> portolanRounds = new ArrayList<>();
         List<int[]> nsdRounds = new ArrayList<>();

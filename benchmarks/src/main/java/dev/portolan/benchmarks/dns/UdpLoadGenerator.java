@@ -1,5 +1,7 @@
 package dev.portolan.benchmarks.dns;
 
+import com.google.common.io.Closer;
+
 import dev.portolan.dns.socket.UdpSocket;
 
 import java.io.IOException;
@@ -17,7 +19,7 @@ import java.util.SplittableRandom;
  * and batched I/O, so that it costs less than any server under test. dnsperf cannot replace it: on
  * one core, dnsperf saturates before Portolan does.
  */
-final class UdpLoadGenerator {
+final class UdpLoadGenerator implements InterleavedRounds.Load {
     private static final int QUERY_COUNT = 0x10000;
     private static final int SOCKET_COUNT = 4;
 
@@ -61,6 +63,11 @@ final class UdpLoadGenerator {
         return queries;
     }
 
+    @Override
+    public ResponseCount run(DnsServerProcess server, Duration duration) throws IOException {
+        return run(server.ports().plain(), duration);
+    }
+
     /**
      * Generates load.
      *
@@ -69,16 +76,13 @@ final class UdpLoadGenerator {
     ResponseCount run(int port, Duration duration) throws IOException {
         var server = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         List<UdpSocket> sockets = new ArrayList<>();
-        try {
+        try (var closer = Closer.create()) {
             for (int i = 0; i < SOCKET_COUNT; i++) {
-                sockets.add(
-                        UdpSocket.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
+                var socket = UdpSocket.open(new InetSocketAddress(server.getAddress(), 0));
+                closer.register(socket::close);
+                sockets.add(socket);
             }
             return run(sockets, server, duration);
-        } finally {
-            for (UdpSocket socket : sockets) {
-                socket.close();
-            }
         }
     }
 

@@ -22,19 +22,20 @@ final class UdpThroughputComparison {
     private UdpThroughputComparison() {}
 
     static List<ResultRow> measure(ComparedDnsServers servers, boolean quick) throws IOException {
-        var generator = new UdpLoadGenerator();
-        InterleavedRounds.Load load =
-                (server, duration) -> generator.run(server.ports().plain(), duration);
+        var load = new UdpLoadGenerator();
         DnsServerProcess file = servers.file();
         DnsServerProcess chain = servers.chain();
         DnsServerProcess kubernetes = servers.kubernetes();
+        RoundTiming timing =
+                quick
+                        ? new RoundTiming(Duration.ofSeconds(2), Duration.ofMillis(500), 1)
+                        : new RoundTiming(Duration.ofSeconds(20), Duration.ofSeconds(3), 7);
         for (DnsServerProcess portolan : List.of(file, chain, kubernetes)) {
-            var _ = load.run(portolan, Duration.ofSeconds(quick ? 2 : 20));
+            var _ = load.run(portolan, timing.warmUp());
         }
         InterleavedRounds rounds =
                 InterleavedRounds.run(
-                        quick ? 1 : 7,
-                        Duration.ofMillis(quick ? 500 : 3_000),
+                        timing,
                         load,
                         servers.nsd(),
                         servers.knot(),
