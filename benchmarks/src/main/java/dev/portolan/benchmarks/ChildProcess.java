@@ -73,9 +73,14 @@ public final class ChildProcess implements AutoCloseable {
         return process.pid();
     }
 
+    /** Returns the process, followed by its live descendants. */
+    public List<ProcessHandle> tree() {
+        return Stream.concat(Stream.of(process.toHandle()), process.descendants()).toList();
+    }
+
     /** Returns the CPU time used by the process and its live descendants. */
     public Duration cpuTime() {
-        return Stream.concat(Stream.of(process.toHandle()), process.descendants())
+        return tree().stream()
                 .flatMap(handle -> handle.info().totalCpuDuration().stream())
                 .reduce(Duration.ZERO, Duration::plus);
     }
@@ -145,12 +150,6 @@ public final class ChildProcess implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        if (!Thread.currentThread().equals(shutdownHook)) {
-            removeHook();
-        }
-    }
-
-    private void removeHook() {
         try {
             Runtime.getRuntime().removeShutdownHook(shutdownHook);
         } catch (IllegalStateException e) {

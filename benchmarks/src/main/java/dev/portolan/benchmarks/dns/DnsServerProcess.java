@@ -152,7 +152,7 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process)
     /** Starts NSD on the load generator's core, as the upstream of servers that forward. */
     static DnsServerProcess startUpstream(Path directory) throws IOException {
         DnsServerProcess nsd = start(BASELINES.getFirst(), directory);
-        pin(nsd.process.pid(), 1 - SERVER_CORE);
+        pin(nsd.process, 1 - SERVER_CORE);
         return nsd;
     }
 
@@ -200,7 +200,7 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process)
             var _ =
                     process.await(
                             STARTUP_TIMEOUT, "a response from " + name, () -> probe(ports.plain()));
-            pin(process.pid(), SERVER_CORE);
+            pin(process, SERVER_CORE);
             return new DnsServerProcess(name, ports, process);
         } catch (IOException | RuntimeException e) {
             process.close();
@@ -211,11 +211,9 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process)
     /**
      * Pins all threads of a process and its descendants to one core, overriding their own affinity.
      */
-    private static void pin(long pid, int core) throws IOException {
-        setAffinity(pid, Integer.toString(core));
-        for (ProcessHandle child :
-                ProcessHandle.of(pid).stream().flatMap(ProcessHandle::descendants).toList()) {
-            setAffinity(child.pid(), Integer.toString(core));
+    private static void pin(ChildProcess server, int core) throws IOException {
+        for (ProcessHandle handle : server.tree()) {
+            setAffinity(handle.pid(), Integer.toString(core));
         }
     }
 
@@ -241,15 +239,11 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process)
      * @return false if {@code chrt} fails, usually for lack of privileges
      */
     boolean setRealTimePriority(boolean enabled) throws IOException {
-        List<Long> pids = new ArrayList<>(List.of(process.pid()));
-        ProcessHandle.of(process.pid()).stream()
-                .flatMap(ProcessHandle::descendants)
-                .forEach(child -> pids.add(child.pid()));
         String policy = enabled ? "--rr" : "--other";
         String priority = enabled ? "10" : "0";
         boolean succeeded = true;
-        for (long pid : pids) {
-            succeeded &= run("chrt", "-a", policy, "-p", priority, Long.toString(pid));
+        for (ProcessHandle handle : process.tree()) {
+            succeeded &= run("chrt", "-a", policy, "-p", priority, Long.toString(handle.pid()));
         }
         return succeeded;
     }
