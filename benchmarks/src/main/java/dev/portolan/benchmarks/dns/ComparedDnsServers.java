@@ -66,9 +66,11 @@ record ComparedDnsServers(
 
     static ComparedDnsServers start(Path directory) throws IOException {
         Files.writeString(directory.resolve("zone"), zoneFile());
-        List<DnsServerProcess> started =
-                new ArrayList<>(DnsServerProcess.startBaselines(directory));
+        List<DnsServerProcess> started = new ArrayList<>();
         try {
+            for (DnsServerProcess.Baseline baseline : DnsServerProcess.BASELINES) {
+                started.add(DnsServerProcess.start(baseline, directory));
+            }
             started.add(DnsServerProcess.startPortolan("file", ZONE_FILE_COREFILE, directory));
             started.add(DnsServerProcess.startPortolan("chain", CATALOG_COREFILE, directory));
         } catch (IOException | RuntimeException e) {

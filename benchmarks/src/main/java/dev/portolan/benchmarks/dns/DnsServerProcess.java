@@ -64,10 +64,11 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process)
      *     %6$s} the certificate and key
      * @param arguments the command-line arguments, with {@code %s} for the configuration file
      */
-    private record Baseline(
+    record Baseline(
             String name, BenchmarkTool program, String settings, List<String> arguments) {}
 
-    private static final List<Baseline> BASELINES =
+    /** NSD, Knot and BIND, in that order. */
+    static final List<Baseline> BASELINES =
             List.of(
                     new Baseline(
                             "NSD",
@@ -132,23 +133,6 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process)
                             """,
                             List.of("-g", "-n", "1", "-c", "%s")));
 
-    /**
-     * Starts NSD, Knot and BIND, in that order. The directory must contain the zone file {@code
-     * zone}.
-     */
-    static List<DnsServerProcess> startBaselines(Path directory) throws IOException {
-        List<DnsServerProcess> started = new ArrayList<>();
-        try {
-            for (Baseline baseline : BASELINES) {
-                started.add(start(baseline, directory));
-            }
-            return started;
-        } catch (IOException | RuntimeException e) {
-            started.forEach(DnsServerProcess::close);
-            throw e;
-        }
-    }
-
     /** Starts NSD on the load generator's core, as the upstream of servers that forward. */
     static DnsServerProcess startUpstream(Path directory) throws IOException {
         DnsServerProcess nsd = start(BASELINES.getFirst(), directory);
@@ -156,7 +140,8 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process)
         return nsd;
     }
 
-    private static DnsServerProcess start(Baseline baseline, Path directory) throws IOException {
+    /** Starts a baseline. The directory must contain the zone file {@code zone}. */
+    static DnsServerProcess start(Baseline baseline, Path directory) throws IOException {
         ListenPorts ports = ListenPorts.findFree();
         Path serverDirectory = Files.createDirectories(directory.resolve(baseline.name()));
         Files.copy(directory.resolve("zone"), serverDirectory.resolve("zone"));
