@@ -1,10 +1,10 @@
 package dev.portolan.benchmarks;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
+import java.util.List;
 
 /**
  * The source of the hardware, OS, JDK and Git commit in a report. Details that cannot be read are
@@ -43,17 +43,9 @@ public final class MachineInspector {
 
     private static String gitCommit() {
         try {
-            Process git =
-                    new ProcessBuilder("git", "describe", "--always", "--dirty")
-                            .redirectError(ProcessBuilder.Redirect.DISCARD)
-                            .start();
-            String text =
-                    new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-            return git.waitFor(5, TimeUnit.SECONDS) && git.exitValue() == 0 ? text : UNKNOWN;
-        } catch (IOException e) {
-            return UNKNOWN;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            ToolOutput git = ToolOutput.of(List.of("git", "describe", "--always", "--dirty"));
+            return git.text().lines().toList().getLast(); // Warnings come first.
+        } catch (IOException | UncheckedIOException e) {
             return UNKNOWN;
         }
     }

@@ -1,6 +1,7 @@
 package dev.portolan.benchmarks.members;
 
 import dev.portolan.benchmarks.ScratchDirectory;
+import dev.portolan.cli.client.ConditionPoller;
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.members.FederationUid;
@@ -11,8 +12,8 @@ import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
@@ -111,8 +112,7 @@ final class SingleMemberFixture implements AutoCloseable {
     /** Writes the Secret with the member's kubeconfig and the MemberCluster that names it. */
     void join() {
         SimulatedCluster member = fleet.members().getFirst();
-        var secret = Json.mapper().createObjectNode().put("apiVersion", "v1").put("kind", "Secret");
-        secret.putObject("metadata").put("namespace", "portolan-system").put("name", "bench");
+        var secret = ObjectSkeleton.of("v1", "Secret", Namespace.of("portolan-system"), "bench");
         secret.putObject("stringData").put("kubeconfig", member.kubeconfig().toYaml());
         upsert(controlStore, ResourceType.SECRETS, Document.wrap(secret));
         upsert(
@@ -131,15 +131,10 @@ final class SingleMemberFixture implements AutoCloseable {
         StoredObject object =
                 controlStore.get(MemberCluster.key(NAME), ReadConsistency.LOCAL).orElseThrow();
         controlStore.write(new Write.Delete(object.key(), Optional.empty()));
-        long deadline = System.nanoTime() + LEAVE_TIMEOUT.toNanos();
-        while (isConnected()) {
-            if (System.nanoTime() > deadline) {
-                throw new TimeoutException(
-                        "the member was still connected "
-                                + LEAVE_TIMEOUT.toSeconds()
-                                + " s after its removal");
-            }
-            Thread.sleep(20);
+        if (!new ConditionPoller(Duration.ofMillis(20)).until(LEAVE_TIMEOUT, () -> !isConnected())) {
+            throw new TimeoutException(
+                    "the member was still connected %d s after its removal"
+                            .formatted(LEAVE_TIMEOUT.toSeconds()));
         }
     }
 
@@ -153,9 +148,7 @@ final class SingleMemberFixture implements AutoCloseable {
     }
 
     static void upsert(ResourceStore store, ResourceType type, Document object) {
-        var key =
-                new ResourceKey(
-                        type, Namespace.of(object.text("metadata", "namespace")), object.name());
+        var key = new ResourceKey(type, object.namespace(), object.name());
         Optional<StoredObject> existing = store.get(key, ReadConsistency.LOCAL);
         store.write(
                 existing.isEmpty()

@@ -1,15 +1,16 @@
 package dev.portolan.benchmarks.volumes;
 
+import dev.portolan.benchmarks.ResidentMemory;
+
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
 /**
  * Replicates a volume three times in a JVM of its own, so that its memory can be measured. Prints
- * the seconds of the last round, the peak resident KiB of sender and receiver together, and the
+ * the seconds of the last round, the peak resident MiB of sender and receiver together, and the
  * bytes that they keep in the heap.
  */
 public final class AgentSizedProcess {
@@ -21,11 +22,7 @@ public final class AgentSizedProcess {
             pair.replicate();
             pair.replicate();
             double seconds = pair.replicate().seconds();
-            String peak =
-                    Files.readAllLines(Path.of("/proc/self/status")).stream()
-                            .filter(line -> line.startsWith("VmHWM"))
-                            .findFirst()
-                            .orElseThrow();
+            double peak = ResidentMemory.of(ProcessHandle.current().pid()).peakMebibytes();
             // The receiver holds its frame buffers until it has seen the connection end.
             Thread.sleep(Duration.ofSeconds(1));
             System.gc();
@@ -34,8 +31,7 @@ public final class AgentSizedProcess {
                             .filter(pool -> pool.getType() == MemoryType.HEAP)
                             .mapToLong(pool -> pool.getCollectionUsage().getUsed())
                             .sum();
-            System.out.println(
-                    "result " + seconds + " " + peak.replaceAll("\\D", "") + " " + liveBytes);
+            System.out.println("result " + seconds + " " + peak + " " + liveBytes);
         }
     }
 }

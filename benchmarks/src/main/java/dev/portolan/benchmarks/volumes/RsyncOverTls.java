@@ -3,6 +3,7 @@ package dev.portolan.benchmarks.volumes;
 import com.google.common.io.Closer;
 
 import dev.portolan.benchmarks.ChildProcess;
+import dev.portolan.control.engines.LocalPorts;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,13 +35,10 @@ final class RsyncOverTls implements AutoCloseable {
     private final ServerSocket entrance = resources.register(new ServerSocket(0, 8, LOOPBACK));
     private final ServerSocket exit = resources.register(new ServerSocket(0, 8, LOOPBACK));
     private final AtomicLong tunnelledBytes = new AtomicLong();
-    private final int daemonPort;
+    private final int daemonPort = LocalPorts.findFree(1).getFirst();
 
     RsyncOverTls(VolumeTools tools, Path target) throws IOException, InterruptedException {
         this.tools = tools;
-        try (var free = new ServerSocket(0, 8, LOOPBACK)) {
-            daemonPort = free.getLocalPort();
-        }
         String owner = System.getProperty("user.name").equals("root") ? "uid = 0\ngid = 0\n" : "";
         Path configuration =
                 Files.writeString(

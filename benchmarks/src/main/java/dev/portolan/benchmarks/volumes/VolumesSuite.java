@@ -5,6 +5,7 @@ import dev.portolan.benchmarks.BenchmarkTool;
 import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.benchmarks.ScratchDirectory;
+import dev.portolan.benchmarks.ToolOutput;
 import dev.portolan.benchmarks.volumes.ReplicationPair.Round;
 import dev.portolan.replication.generation.WritePause;
 
@@ -22,7 +23,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * The suite {@code portolan bench volumes}: volume replication from disk to disk over loopback,
@@ -175,18 +175,13 @@ public final class VolumesSuite implements BenchmarkSuite {
         static Footprint measure(VolumeTools tools, Path volume, List<String> jvmOptions)
                 throws IOException {
             List<String> arguments = List.of(volume.toString(), tools.directory().toString());
-            List<String> result =
-                    tools.output(
-                                    ChildProcess.javaCommand(
-                                            jvmOptions, AgentSizedProcess.class, arguments))
-                            .lines()
-                            .filter(line -> line.startsWith("result "))
-                            .flatMap(line -> Stream.of(line.split(" ", -1)))
-                            .toList();
+            List<String> command =
+                    ChildProcess.javaCommand(jvmOptions, AgentSizedProcess.class, arguments);
+            var result = new ToolOutput(tools.output(command)).require("(?m)^result (.+) (.+) (.+)");
             return new Footprint(
-                    Double.parseDouble(result.get(1)),
-                    Double.parseDouble(result.get(2)) / 1024,
-                    Double.parseDouble(result.get(3)) / MEBIBYTE);
+                    Double.parseDouble(result.group(1)),
+                    Double.parseDouble(result.group(2)),
+                    Double.parseDouble(result.group(3)) / MEBIBYTE);
         }
     }
 
