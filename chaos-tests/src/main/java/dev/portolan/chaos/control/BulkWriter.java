@@ -1,5 +1,7 @@
 package dev.portolan.chaos.control;
 
+import dev.portolan.model.net.HostPort;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -16,7 +18,7 @@ final class BulkWriter implements AutoCloseable {
 
     /** Finds the client address of the leader, which handles large writes best. */
     interface LeaderLocator {
-        ChaosNetwork.Address find() throws InterruptedException;
+        HostPort find() throws InterruptedException;
     }
 
     private final LeaderLocator leaderLocator;

@@ -8,6 +8,7 @@ import dev.portolan.chaos.disk.FaultyDisk;
 import dev.portolan.chaos.disk.PreloadLibrary;
 import dev.portolan.control.engines.LocalEtcdCluster;
 import dev.portolan.control.engines.LogEngine;
+import dev.portolan.model.net.HostPort;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -113,7 +114,7 @@ final class ChaosCluster implements AutoCloseable {
     }
 
     /** Returns the client address of a random node in the current membership. Thread-safe. */
-    ChaosNetwork.Address randomClientAddress(RandomGenerator random) {
+    HostPort randomClientAddress(RandomGenerator random) {
         return clientAddress(randomNode(random));
     }
 
@@ -130,7 +131,7 @@ final class ChaosCluster implements AutoCloseable {
         return rootDirectory.resolve(name(node));
     }
 
-    ChaosNetwork.Address clientAddress(int node) {
+    HostPort clientAddress(int node) {
         return network.clientAddress(node);
     }
 
@@ -303,12 +304,12 @@ final class ChaosCluster implements AutoCloseable {
         boolean joins = joining.contains(node);
         List<Integer> configuredPeers = joins ? ALL_NODES : INITIAL_NODES;
         boolean supportsRoutes = engine == LogEngine.EMBEDDED;
-        IntFunction<ChaosNetwork.Address> configuredAddress =
+        IntFunction<HostPort> configuredAddress =
                 peer -> supportsRoutes ? network.raftAddress(peer) : dialAddress(node, peer);
         return List.of(
                 name(node),
                 dataDirectory(node).toString(),
-                formatAddress(network.clientAddress(node)),
+                clientAddress(node).toString(),
                 engine.name(),
                 joins ? "join" : "found",
                 formatPeers(configuredPeers, configuredAddress),
@@ -319,18 +320,14 @@ final class ChaosCluster implements AutoCloseable {
                 });
     }
 
-    private ChaosNetwork.Address dialAddress(int from, int to) {
+    private HostPort dialAddress(int from, int to) {
         return from == to ? network.raftAddress(from) : network.peerAddress(from, to);
     }
 
     private static String formatPeers(
-            List<Integer> nodes, IntFunction<ChaosNetwork.Address> addressOf) {
+            List<Integer> nodes, IntFunction<HostPort> addressOf) {
         return nodes.stream()
-                .map(node -> name(node) + "=" + formatAddress(addressOf.apply(node)))
+                .map(node -> name(node) + "=" + addressOf.apply(node))
                 .collect(Collectors.joining(","));
-    }
-
-    private static String formatAddress(ChaosNetwork.Address address) {
-        return address.host() + ":" + address.port();
     }
 }

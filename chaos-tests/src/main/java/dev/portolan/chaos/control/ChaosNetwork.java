@@ -1,5 +1,7 @@
 package dev.portolan.chaos.control;
 
+import dev.portolan.model.net.HostPort;
+
 import java.io.IOException;
 import java.util.List;
 
@@ -11,20 +13,17 @@ interface ChaosNetwork extends AutoCloseable {
     /** The number of the first etcd member, which nodes dial and block as they do peers. */
     int FIRST_ETCD_MEMBER = 101;
 
-    /** A host and TCP port. */
-    record Address(String host, int port) {}
-
     /**
      * Returns the address on which a node listens for Raft, which is also its address in the
      * membership.
      */
-    Address raftAddress(int node);
+    HostPort raftAddress(int node);
 
     /** Returns the address that one node dials to reach another, which may be a proxy's. */
-    Address peerAddress(int from, int to);
+    HostPort peerAddress(int from, int to);
 
     /** Returns the address on which a node serves test clients. Client traffic is never blocked. */
-    Address clientAddress(int node);
+    HostPort clientAddress(int node);
 
     /** Returns the command line prefix that runs a process in a node's network. */
     List<String> commandPrefix(int node);

@@ -1,5 +1,7 @@
 package dev.portolan.chaos.control;
 
+import dev.portolan.model.net.HostPort;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +15,7 @@ final class ClientWorkload {
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(1);
 
     private final ClientHistory history;
-    private final Function<RandomGenerator, ChaosNetwork.Address> addressPicker;
+    private final Function<RandomGenerator, HostPort> addressPicker;
     private final SplittableRandom random;
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean stopped;
@@ -25,7 +27,7 @@ final class ClientWorkload {
      */
     ClientWorkload(
             ClientHistory history,
-            Function<RandomGenerator, ChaosNetwork.Address> addressPicker,
+            Function<RandomGenerator, HostPort> addressPicker,
             long seed) {
         this.history = history;
         this.addressPicker = addressPicker;

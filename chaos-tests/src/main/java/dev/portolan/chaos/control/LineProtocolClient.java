@@ -1,5 +1,7 @@
 package dev.portolan.chaos.control;
 
+import dev.portolan.model.net.HostPort;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -25,7 +27,7 @@ final class LineProtocolClient implements AutoCloseable {
      *
      * @param timeout the timeout for connecting and for each response
      */
-    LineProtocolClient(ChaosNetwork.Address address, Duration timeout) throws IOException {
+    LineProtocolClient(HostPort address, Duration timeout) throws IOException {
         try {
             socket.connect(
                     new InetSocketAddress(address.host(), address.port()),

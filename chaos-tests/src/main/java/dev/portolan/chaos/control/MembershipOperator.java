@@ -3,6 +3,7 @@ package dev.portolan.chaos.control;
 import static dev.portolan.chaos.control.ChaosCluster.name;
 
 import dev.portolan.control.engines.LogEngine;
+import dev.portolan.model.net.HostPort;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -29,7 +30,7 @@ final class MembershipOperator {
     void add(int node) throws IOException, InterruptedException {
         cluster.prepareToJoin(node);
         cluster.start(node);
-        ChaosNetwork.Address raftAddress = cluster.network().raftAddress(node);
+        HostPort raftAddress = cluster.network().raftAddress(node);
         callUntilDone(
                 "add %s %s %d".formatted(name(node), raftAddress.host(), raftAddress.port()),
                 node,

@@ -2,6 +2,8 @@ package dev.portolan.chaos.control;
 
 import static dev.portolan.chaos.control.ChaosCluster.ALL_NODES;
 
+import dev.portolan.model.net.HostPort;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,18 +69,18 @@ final class NamespaceNetwork implements ChaosNetwork {
     }
 
     @Override
-    public Address raftAddress(int node) {
-        return new Address("10.%d.0.%d".formatted(secondOctet, node), RAFT_PORT);
+    public HostPort raftAddress(int node) {
+        return new HostPort("10.%d.0.%d".formatted(secondOctet, node), RAFT_PORT);
     }
 
     @Override
-    public Address peerAddress(int from, int to) {
+    public HostPort peerAddress(int from, int to) {
         return raftAddress(to);
     }
 
     @Override
-    public Address clientAddress(int node) {
-        return new Address("10.%d.%d0.2".formatted(secondOctet, node), CLIENT_PORT);
+    public HostPort clientAddress(int node) {
+        return new HostPort("10.%d.%d0.2".formatted(secondOctet, node), CLIENT_PORT);
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.portolan.chaos.control;
 import static dev.portolan.chaos.control.ChaosCluster.ALL_NODES;
 
 import dev.portolan.model.fixture.LoopbackPorts;
+import dev.portolan.model.net.HostPort;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -69,20 +70,20 @@ final class ProxyNetwork implements ChaosNetwork {
     }
 
     @Override
-    public Address raftAddress(int node) {
-        return new Address(LOOPBACK, Objects.requireNonNull(raftPorts.get(node)));
+    public HostPort raftAddress(int node) {
+        return new HostPort(LOOPBACK, Objects.requireNonNull(raftPorts.get(node)));
     }
 
     @Override
-    public Address peerAddress(int from, int to) {
-        return new Address(
+    public HostPort peerAddress(int from, int to) {
+        return new HostPort(
                 LOOPBACK,
                 Objects.requireNonNull(listeners.get(new Direction(from, to))).getLocalPort());
     }
 
     @Override
-    public Address clientAddress(int node) {
-        return new Address(LOOPBACK, Objects.requireNonNull(clientPorts.get(node)));
+    public HostPort clientAddress(int node) {
+        return new HostPort(LOOPBACK, Objects.requireNonNull(clientPorts.get(node)));
     }
 
     @Override

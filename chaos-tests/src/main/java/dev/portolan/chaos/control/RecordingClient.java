@@ -4,6 +4,7 @@ import dev.portolan.chaos.history.AppendOnlyListModel;
 import dev.portolan.chaos.history.RegisterModel;
 import dev.portolan.chaos.history.RegisterModel.Action.CompareAndSet;
 import dev.portolan.chaos.history.RegisterModel.Action.Read;
+import dev.portolan.model.net.HostPort;
 
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +43,7 @@ final class RecordingClient implements AutoCloseable {
     }
 
     private final String name;
-    private final Function<RandomGenerator, ChaosNetwork.Address> addressPicker;
+    private final Function<RandomGenerator, HostPort> addressPicker;
     private final RandomGenerator random;
     private final ClientHistory history;
     private @Nullable LineProtocolClient connection;
@@ -55,7 +56,7 @@ final class RecordingClient implements AutoCloseable {
      */
     RecordingClient(
             String name,
-            Function<RandomGenerator, ChaosNetwork.Address> addressPicker,
+            Function<RandomGenerator, HostPort> addressPicker,
             RandomGenerator random,
             ClientHistory history) {
         this.name = name;

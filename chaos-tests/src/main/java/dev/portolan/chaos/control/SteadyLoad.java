@@ -1,5 +1,7 @@
 package dev.portolan.chaos.control;
 
+import dev.portolan.model.net.HostPort;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,13 +18,13 @@ final class SteadyLoad {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(1);
 
-    private final List<ChaosNetwork.Address> clientAddresses;
+    private final List<HostPort> clientAddresses;
     private final List<Thread> threads = new ArrayList<>();
     private final AtomicLong written = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
     private volatile boolean stopped;
 
-    SteadyLoad(List<ChaosNetwork.Address> clientAddresses) {
+    SteadyLoad(List<HostPort> clientAddresses) {
         this.clientAddresses = List.copyOf(clientAddresses);
     }
 

@@ -9,6 +9,7 @@ import dev.portolan.control.raft.peer.PeerIdentity;
 import dev.portolan.daemon.node.RenewingNodeCredentials;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
+import dev.portolan.model.net.HostPort;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,12 +52,10 @@ public final class ControlProcess {
             Runtime.getRuntime().halt(EXIT_START_REFUSED);
             throw e;
         }
-        String[] clientAddress = arguments[2].split(":");
-        ServerSocket listener =
+        HostPort address = HostPort.parse(arguments[2]);
+        var listener =
                 new ServerSocket(
-                        Integer.parseInt(clientAddress[1]),
-                        LISTEN_BACKLOG,
-                        InetAddress.getByName(clientAddress[0]));
+                        address.port(), LISTEN_BACKLOG, InetAddress.getByName(address.host()));
         Thread.ofVirtual().name("line-protocol").start(new LineProtocolServer(node, listener));
         while (System.in.read() >= 0) {
             // The parent sends no input. Wait for EOF.
