@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
@@ -25,25 +24,12 @@ final class ClientHistory {
     private final ConcurrentLinkedQueue<AcknowledgedWrite> acknowledged =
             new ConcurrentLinkedQueue<>();
 
-    void addRegisterOperation(
-            String client,
-            String key,
-            RegisterModel.Action action,
-            long invokedNanos,
-            OptionalLong returnedNanos) {
-        registers
-                .computeIfAbsent(key, name -> new ConcurrentLinkedQueue<>())
-                .add(new ClientOperation<>(client, action, invokedNanos, returnedNanos));
+    void addRegisterOperation(String key, ClientOperation<RegisterModel.Action> operation) {
+        registers.computeIfAbsent(key, _ -> new ConcurrentLinkedQueue<>()).add(operation);
     }
 
-    void addListOperation(
-            String client,
-            String key,
-            AppendOnlyListModel.Action action,
-            long invokedNanos,
-            OptionalLong returnedNanos) {
-        lists.computeIfAbsent(key, name -> new ConcurrentLinkedQueue<>())
-                .add(new ClientOperation<>(client, action, invokedNanos, returnedNanos));
+    void addListOperation(String key, ClientOperation<AppendOnlyListModel.Action> operation) {
+        lists.computeIfAbsent(key, _ -> new ConcurrentLinkedQueue<>()).add(operation);
     }
 
     void addAcknowledged(AcknowledgedWrite write) {

@@ -1,6 +1,7 @@
 package dev.portolan.chaos.control;
 
 import dev.portolan.chaos.history.AppendOnlyListModel;
+import dev.portolan.chaos.history.ClientOperation;
 import dev.portolan.chaos.history.RegisterModel;
 import dev.portolan.chaos.history.RegisterModel.Action.CompareAndSet;
 import dev.portolan.chaos.history.RegisterModel.Action.Read;
@@ -39,6 +40,10 @@ final class RecordingClient implements AutoCloseable {
 
         boolean isAmbiguous() {
             return hasStatus("lost") || words.equals(List.of("failed", "AMBIGUOUS"));
+        }
+
+        <A> ClientOperation<A> toOperation(String client, A action) {
+            return new ClientOperation<>(client, action, invokedNanos, returnedNanos);
         }
     }
 
@@ -149,7 +154,7 @@ final class RecordingClient implements AutoCloseable {
             return;
         }
         recordListRead(key, current);
-        String element = name + "." + nextValueNumber++;
+        String element = uniqueValue();
         String value = current.words().get(2) + "," + element;
         Response response =
                 write(key, value, "swap " + key + " " + value + " " + current.words().get(1));
@@ -182,13 +187,11 @@ final class RecordingClient implements AutoCloseable {
     }
 
     private void record(String key, RegisterModel.Action action, Response response) {
-        history.addRegisterOperation(
-                name, key, action, response.invokedNanos(), response.returnedNanos());
+        history.addRegisterOperation(key, response.toOperation(name, action));
     }
 
     private void record(String key, AppendOnlyListModel.Action action, Response response) {
-        history.addListOperation(
-                name, key, action, response.invokedNanos(), response.returnedNanos());
+        history.addListOperation(key, response.toOperation(name, action));
     }
 
     /** Sends a request that writes a value, and records its acknowledgement if there is one. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.chaos.control.ChaosCluster.StoredValue;
 import dev.portolan.chaos.control.ClientHistory.AcknowledgedWrite;
+import dev.portolan.chaos.history.ClientOperation;
 import dev.portolan.chaos.history.RegisterModel.Action.Read;
 
 import org.junit.jupiter.api.Test;
@@ -87,12 +88,9 @@ class RoundVerifierTest {
 
     @Test
     void detectsNonLinearizableHistory() {
-        history.addRegisterOperation(
-                "client",
-                "register-0",
-                new Read(Optional.of("never written")),
+        history.addRegisterOperation("register-0", new ClientOperation<>("client", new Read(Optional.of("never written")),
                 0,
-                OptionalLong.of(1));
+                OptionalLong.of(1)));
 
         assertThat(anomalies(Map.of()))
                 .singleElement()
