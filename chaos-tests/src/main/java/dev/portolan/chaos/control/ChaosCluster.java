@@ -105,12 +105,8 @@ final class ChaosCluster implements AutoCloseable {
     }
 
     void setMembership(int node, boolean isMember) {
-        nodes =
-                Stream.concat(
-                                nodes.stream().filter(other -> other != node),
-                                isMember ? Stream.of(node) : Stream.empty())
-                        .sorted()
-                        .toList();
+        Stream<Integer> added = isMember ? Stream.of(node) : Stream.empty();
+        nodes = Stream.concat(nodesExcept(node).stream(), added).sorted().toList();
     }
 
     /** Returns the client address of a random node in the current membership. Thread-safe. */
@@ -257,9 +253,9 @@ final class ChaosCluster implements AutoCloseable {
                         process(node).awaitExit(Duration.ZERO).orElse("it was never started");
                 throw new ClusterStuckException("node " + node + " exited unexpectedly: " + cause);
             }
-            try (LineProtocolClient client =
-                    new LineProtocolClient(clientAddress(node), REQUEST_TIMEOUT.multipliedBy(2))) {
-                lastResponse = client.call("ready " + REQUEST_TIMEOUT.toMillis()).getFirst();
+            try {
+                String request = "ready " + REQUEST_TIMEOUT.toMillis();
+                lastResponse = call(node, request, REQUEST_TIMEOUT.multipliedBy(2)).getFirst();
                 if (lastResponse.equals("ready")) {
                     return;
                 }

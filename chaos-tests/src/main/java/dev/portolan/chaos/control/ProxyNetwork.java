@@ -42,10 +42,6 @@ final class ProxyNetwork implements ChaosNetwork {
     private final Set<Direction> blocked = new HashSet<>();
     private boolean closed;
 
-    ProxyNetwork() throws IOException {
-        this(List.of());
-    }
-
     /** Creates a network in which each node also has a proxy to each etcd member. */
     ProxyNetwork(List<URI> etcdEndpoints) throws IOException {
         for (int member = 0; member < etcdEndpoints.size(); member++) {

@@ -32,10 +32,6 @@ record ResourceSample(long memoryBytes, long threads, long openFiles, long diskB
                                 "MiB on disk",
                                 sample -> sample.diskBytes() / (double) MEBIBYTE,
                                 new GrowthLimit(64, 400)));
-
-        double valueIn(ResourceSample sample) {
-            return extractor.applyAsDouble(sample);
-        }
     }
 
     @Override

@@ -5,7 +5,6 @@ import dev.portolan.control.engines.LogEngine;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,7 +60,7 @@ final class SoakRun {
                 new ChaosCluster(
                         directory,
                         LogEngine.EMBEDDED,
-                        new ProxyNetwork(),
+                        new ProxyNetwork(List.of()),
                         Optional.empty(),
                         Optional.empty())) {
             cluster.startAll();
@@ -109,7 +108,7 @@ final class SoakRun {
             List<ResourceSample> afterWarmUp =
                     samples.subList(samples.size() / WARM_UP_DIVISOR, samples.size());
             for (Metric metric : Metric.ALL) {
-                List<Double> values = afterWarmUp.stream().map(metric::valueIn).toList();
+                List<Double> values = afterWarmUp.stream().map(metric.extractor()::applyAsDouble).toList();
                 for (String violation : metric.limit().violations(values)) {
                     violations.add("node %d: %s %s".formatted(node, metric.unit(), violation));
                 }
@@ -140,11 +139,8 @@ final class SoakRun {
     private static long sizeBytes(Path directory) throws IOException {
         long bytes = 0;
         for (String name : DirectoryTrees.listFiles(directory)) {
-            try {
-                bytes += Files.size(directory.resolve(name));
-            } catch (NoSuchFileException e) {
-                // The file was deleted after it was listed, so it uses no space.
-            }
+            // A file that was deleted after it was listed has length 0.
+            bytes += directory.resolve(name).toFile().length();
         }
         return bytes;
     }

@@ -14,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.util.List;
 
 /** Tests the proxies with an echo server as node 1 and its client as node 2. */
 class ProxyNetworkIT {
@@ -26,7 +27,7 @@ class ProxyNetworkIT {
 
     @BeforeEach
     void connect() throws IOException {
-        network = new ProxyNetwork();
+        network = new ProxyNetwork(List.of());
         echoServer =
                 new ServerSocket(
                         network.raftAddress(1).port(), 1, InetAddress.getLoopbackAddress());

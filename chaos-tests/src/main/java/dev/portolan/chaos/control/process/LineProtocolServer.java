@@ -178,7 +178,6 @@ final class LineProtocolServer implements Runnable {
     }
 
     private static Document value(String text) {
-        Document empty = Document.empty();
-        return empty.edit(root -> root.put("value", text));
+        return Document.empty().edit(root -> root.put("value", text));
     }
 }
