@@ -1,6 +1,5 @@
 package dev.portolan.chaos.api;
 
-import dev.portolan.chaos.control.GitCommit;
 import dev.portolan.chaos.fuzz.FuzzResults;
 import dev.portolan.chaos.fuzz.ResumableRunOptions;
 
@@ -21,7 +20,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 
@@ -64,11 +62,9 @@ public final class ApiChaos implements Callable<Integer> {
             return 0;
         }
         Files.createDirectories(directory.resolve("corpus"));
-        var file = new FuzzResults(run.results(), "inputs", "covered edges", "seconds");
-        Set<Long> passedSeeds = run.resumes() ? file.passedSeeds() : Set.of();
-        String commit = GitCommit.describe();
+        var file = new FuzzResults(run, "inputs", "covered edges", "seconds");
         for (long seed = 1; (seed - 1) * INPUTS_PER_SEED < inputs; seed++) {
-            if (!passedSeeds.contains(seed) && run.tryStartSeed() && !runSeed(seed, file, commit)) {
+            if (file.tryStart(seed) && !runSeed(seed, file)) {
                 return 1;
             }
         }
@@ -76,7 +72,7 @@ public final class ApiChaos implements Callable<Integer> {
     }
 
     /** Fuzzes with one seed, records the result, and returns true if there was no finding. */
-    private boolean runSeed(long seed, FuzzResults file, String commit)
+    private boolean runSeed(long seed, FuzzResults file)
             throws IOException, InterruptedException {
         long plannedRuns = Math.min(INPUTS_PER_SEED, inputs - (seed - 1) * INPUTS_PER_SEED);
         Path log = directory.resolve("seed-" + seed + ".log");
@@ -95,7 +91,7 @@ public final class ApiChaos implements Callable<Integer> {
         if (exitCode != 0 || executed < plannedRuns) {
             findings.add("Jazzer exited with code " + exitCode + " after " + executed + " inputs");
         }
-        file.append(seed, commit, findings, executed, edges, seconds);
+        file.append(seed, findings, executed, edges, seconds);
         PrintWriter out = spec.commandLine().getOut();
         out.printf(
                 "seed=%d %s inputs=%d edges=%d seconds=%d log=%s%n",

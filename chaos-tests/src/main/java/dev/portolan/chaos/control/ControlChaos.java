@@ -1,6 +1,7 @@
 package dev.portolan.chaos.control;
 
 import dev.portolan.chaos.disk.PreloadLibrary;
+import dev.portolan.chaos.fuzz.GitCommit;
 import dev.portolan.chaos.fuzz.ResumableRunOptions;
 import dev.portolan.control.engines.LogEngine;
 

@@ -1,5 +1,6 @@
 package dev.portolan.chaos.control;
 
+import dev.portolan.chaos.fuzz.GitCommit;
 import dev.portolan.chaos.fuzz.TsvFile;
 
 import picocli.CommandLine.Command;

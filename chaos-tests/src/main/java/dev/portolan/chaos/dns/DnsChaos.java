@@ -1,6 +1,5 @@
 package dev.portolan.chaos.dns;
 
-import dev.portolan.chaos.control.GitCommit;
 import dev.portolan.chaos.fuzz.FuzzResults;
 import dev.portolan.chaos.fuzz.ResumableRunOptions;
 
@@ -16,7 +15,6 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.LongStream;
 
@@ -54,13 +52,11 @@ public final class DnsChaos implements Callable<Integer> {
     public Integer call() throws Exception {
         PrintWriter out = spec.commandLine().getOut();
         Files.createDirectories(directory);
-        var file = new FuzzResults(run.results(), "packets", "replies", "heap MiB", "seconds");
-        Set<Long> passedSeeds = run.resumes() ? file.passedSeeds() : Set.of();
-        String commit = GitCommit.describe();
+        var file = new FuzzResults(run, "packets", "replies", "heap MiB", "seconds");
         int failedSeeds = 0;
         try (FuzzedServer server = FuzzedServer.start(directory)) {
             for (long roundSeed : seeds()) {
-                if (passedSeeds.contains(roundSeed) || !run.tryStartSeed()) {
+                if (!file.tryStart(roundSeed)) {
                     continue;
                 }
                 long startNanos = System.nanoTime();
@@ -69,7 +65,6 @@ public final class DnsChaos implements Callable<Integer> {
                 long seconds = (System.nanoTime() - startNanos) / 1_000_000_000;
                 file.append(
                         roundSeed,
-                        commit,
                         result.findings(),
                         result.packets(),
                         result.responses(),

@@ -1,6 +1,5 @@
 package dev.portolan.chaos.fencing;
 
-import dev.portolan.chaos.control.GitCommit;
 import dev.portolan.chaos.fuzz.FuzzResults;
 import dev.portolan.chaos.fuzz.ResumableRunOptions;
 import dev.portolan.replication.simulation.FencingSimulation;
@@ -16,7 +15,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.LongStream;
 
@@ -46,12 +44,10 @@ public final class FencingChaos implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        var file = new FuzzResults(run.results(), "schedules", "grants", "writes", "seconds");
-        Set<Long> passed = run.resumes() ? file.passedSeeds() : Set.of();
-        String commit = GitCommit.describe();
+        var file = new FuzzResults(run, "schedules", "grants", "writes", "seconds");
         int failed = 0;
         for (long batch = 1; (batch - 1) * SCHEDULES_PER_BATCH < rounds; batch++) {
-            if (!passed.contains(batch) && run.tryStartSeed() && !runBatch(batch, file, commit)) {
+            if (file.tryStart(batch) && !runBatch(batch, file)) {
                 failed++;
             }
         }
@@ -59,7 +55,7 @@ public final class FencingChaos implements Callable<Integer> {
     }
 
     /** Runs and records one batch, and returns true if no schedule broke an invariant. */
-    private boolean runBatch(long batch, FuzzResults file, String commit) throws IOException {
+    private boolean runBatch(long batch, FuzzResults file) throws IOException {
         long startNanos = System.nanoTime();
         List<Outcome> outcomes =
                 LongStream.range((batch - 1) * SCHEDULES_PER_BATCH, batch * SCHEDULES_PER_BATCH)
@@ -74,7 +70,7 @@ public final class FencingChaos implements Callable<Integer> {
                         .toList();
         long grants = outcomes.stream().mapToLong(Outcome::grants).sum();
         long writes = outcomes.stream().mapToLong(Outcome::writes).sum();
-        file.append(batch, commit, findings, outcomes.size(), grants, writes, seconds);
+        file.append(batch, findings, outcomes.size(), grants, writes, seconds);
         PrintWriter out = spec.commandLine().getOut();
         out.printf(
                 "batch=%d %s schedules=%d grants=%d writes=%d seconds=%d%n",

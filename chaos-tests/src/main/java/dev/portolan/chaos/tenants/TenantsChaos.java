@@ -1,7 +1,7 @@
 package dev.portolan.chaos.tenants;
 
 import dev.portolan.chaos.control.DirectoryTrees;
-import dev.portolan.chaos.control.GitCommit;
+import dev.portolan.chaos.fuzz.GitCommit;
 import dev.portolan.chaos.fuzz.TsvFile;
 
 import picocli.CommandLine.Command;

@@ -1,6 +1,6 @@
 package dev.portolan.chaos.e2e;
 
-import dev.portolan.chaos.control.GitCommit;
+import dev.portolan.chaos.fuzz.GitCommit;
 import dev.portolan.chaos.fuzz.TsvFile;
 
 import org.junit.jupiter.api.AfterAll;

@@ -1,4 +1,4 @@
-package dev.portolan.chaos.control;
+package dev.portolan.chaos.fuzz;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
