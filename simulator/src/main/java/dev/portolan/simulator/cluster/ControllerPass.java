@@ -3,6 +3,7 @@ package dev.portolan.simulator.cluster;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Comparators;
 
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
@@ -46,19 +47,41 @@ final class ControllerPass {
         write(ControllerWrites.create(type, draft));
     }
 
+    /** Requests an update that keeps the generation, unless the edit changes nothing. */
     void update(StoredObject object, Consumer<ObjectNode> edit) {
-        ControllerWrites.update(object, edit).ifPresent(this::write);
+        Document changed = object.content().edit(edit);
+        if (!changed.equals(object.content())) {
+            write(Write.update(object.key(), changed, object.revision()));
+        }
     }
 
     void updateStatus(StoredObject object, Consumer<ObjectNode> edit) {
         update(object, root -> edit.accept(root.withObject("/status")));
     }
 
+    /** Deletes an object. Pods and objects with finalizers only get a deletion timestamp. */
     void delete(StoredObject object) {
-        ControllerWrites.delete(object, now).ifPresent(this::write);
+        boolean graceful =
+                !object.content().items("metadata", "finalizers").isEmpty()
+                        || object.key().type().equals(ResourceType.PODS);
+        if (!graceful) {
+            remove(object);
+        } else if (!ControllerWrites.isTerminating(object)) {
+            update(
+                    object,
+                    root ->
+                            root.withObject("/metadata")
+                                    .put("deletionTimestamp", ControllerWrites.timestamp(now))
+                                    .put("deletionGracePeriodSeconds", 30));
+        }
     }
 
-    void write(Write write) {
+    /** Removes an object from the store, without a grace period. */
+    void remove(StoredObject object) {
+        write(Write.delete(object.key(), object.revision()));
+    }
+
+    private void write(Write write) {
         effect(new ControllerEffect.StoreWrite(write));
     }
 

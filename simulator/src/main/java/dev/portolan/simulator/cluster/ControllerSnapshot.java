@@ -15,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -64,8 +63,9 @@ final class ControllerSnapshot {
         return revision;
     }
 
-    Set<ResourceType> types() {
-        return objects.keySet();
+    /** Returns the objects of all types. */
+    List<StoredObject> all() {
+        return objects.values().stream().flatMap(ofType -> ofType.values().stream()).toList();
     }
 
     /** Returns all objects of a type, sorted by key. */
@@ -80,11 +80,8 @@ final class ControllerSnapshot {
     }
 
     Optional<StoredObject> get(ResourceType type, Namespace namespace, String name) {
-        return get(new ResourceKey(type, namespace, name));
-    }
-
-    Optional<StoredObject> get(ResourceKey key) {
-        return Optional.ofNullable(objects.getOrDefault(key.type(), new TreeMap<>()).get(key));
+        return Optional.ofNullable(objects.get(type))
+                .map(ofType -> ofType.get(new ResourceKey(type, namespace, name)));
     }
 
     /**

@@ -16,9 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Consumer;
 
 /**
  * Builds the objects and store writes of the simulated controllers, with the metadata that an API
@@ -80,56 +78,6 @@ final class ControllerWrites {
     static Write create(ResourceType type, ObjectNode draft) {
         Document content = Document.wrap(draft);
         return Write.create(new ResourceKey(type, content.namespace(), content.name()), content);
-    }
-
-    /**
-     * Returns an update that leaves {@code metadata.generation} unchanged, or empty if the edit is
-     * a no-op.
-     */
-    static Optional<Write> update(StoredObject object, Consumer<ObjectNode> edit) {
-        Document changed = object.content().edit(edit);
-        return changed.equals(object.content())
-                ? Optional.empty()
-                : Optional.of(Write.update(object.key(), changed, object.revision()));
-    }
-
-    /**
-     * Returns an update that increments {@code metadata.generation}, or empty if the edit is a
-     * no-op.
-     */
-    static Optional<Write> updateSpec(StoredObject object, Consumer<ObjectNode> edit) {
-        Document changed = object.content().edit(edit);
-        if (changed.equals(object.content())) {
-            return Optional.empty();
-        }
-        int generation = object.content().at("metadata", "generation").asInt();
-        return Optional.of(
-                Write.update(
-                        object.key(),
-                        changed.edit(root ->
-                                root.withObject("/metadata").put("generation", generation + 1)),
-                        object.revision()));
-    }
-
-    /**
-     * Returns the write that deletes an object. Pods and objects with finalizers only get a
-     * deletion timestamp; the result is empty if they already have one.
-     */
-    static Optional<Write> delete(StoredObject object, Instant now) {
-        boolean graceful =
-                !object.content().items("metadata", "finalizers").isEmpty()
-                        || object.key().type().equals(ResourceType.PODS);
-        if (!graceful) {
-            return Optional.of(Write.delete(object.key(), object.revision()));
-        }
-        return isTerminating(object)
-                ? Optional.empty()
-                : update(
-                        object,
-                        root ->
-                                root.withObject("/metadata")
-                                        .put("deletionTimestamp", timestamp(now))
-                                        .put("deletionGracePeriodSeconds", 30));
     }
 
     static boolean isTerminating(StoredObject object) {

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.resource.Write;
 
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -51,9 +50,8 @@ final class DeploymentController implements SimulatedController {
             createReplicaSet(deployment, hash, initialSize, replicaSets, pass);
         } else if (newest.isPresent()) {
             RolloutSizes rollout = RolloutSizes.of(deployment, newest.get(), old);
-            scale(newest.get(), rollout.newest()).ifPresent(pass::write);
-            rollout.old()
-                    .forEach((replicaSet, size) -> scale(replicaSet, size).ifPresent(pass::write));
+            scale(newest.get(), rollout.newest(), pass);
+            rollout.old().forEach((replicaSet, size) -> scale(replicaSet, size, pass));
         }
         pruneHistory(deployment, old, pass);
         updateStatus(deployment, newest, replicaSets, pass);
@@ -92,9 +90,17 @@ final class DeploymentController implements SimulatedController {
         pass.create(ResourceType.REPLICA_SETS, replicaSet);
     }
 
-    private static Optional<Write> scale(StoredObject replicaSet, int size) {
-        return ControllerWrites.updateSpec(
-                replicaSet, root -> root.withObject("/spec").put("replicas", size));
+    /** Sets the size. A change increments the generation, as in an API server. */
+    private static void scale(StoredObject replicaSet, int size, ControllerPass pass) {
+        if (replicaSet.content().at("spec", "replicas").asInt(-1) != size) {
+            int generation = replicaSet.content().at("metadata", "generation").asInt();
+            pass.update(
+                    replicaSet,
+                    root -> {
+                        root.withObject("/spec").put("replicas", size);
+                        root.withObject("/metadata").put("generation", generation + 1);
+                    });
+        }
     }
 
     /** Deletes the oldest empty ReplicaSets beyond {@code revisionHistoryLimit}. */
@@ -112,10 +118,7 @@ final class DeploymentController implements SimulatedController {
                                 WorkloadCounts.statusCount(replicaSet, "replicas") == 0)
                         .sorted(Comparator.comparing(StoredObject::created))
                         .toList();
-        idle.stream()
-                .limit(Math.max(0, idle.size() - limit))
-                .forEach(replicaSet ->
-                        pass.write(Write.delete(replicaSet.key(), replicaSet.revision())));
+        idle.stream().limit(Math.max(0, idle.size() - limit)).forEach(pass::remove);
     }
 
     private static void updateStatus(

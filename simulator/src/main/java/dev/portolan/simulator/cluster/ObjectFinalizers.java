@@ -4,10 +4,11 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.object.ObjectFields;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.resource.Write;
 
-import java.util.Optional;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Reads and edits {@code metadata.finalizers} for the simulated controllers. */
 final class ObjectFinalizers {
@@ -25,21 +26,16 @@ final class ObjectFinalizers {
         }
     }
 
-    /**
-     * Returns the write that removes a finalizer. Removing the last one from a terminating object
-     * deletes the object.
-     */
-    static Optional<Write> remove(StoredObject object, String finalizer) {
-        boolean isLast =
-                object.content().items("metadata", "finalizers").stream()
-                        .allMatch(existing -> existing.asText().equals(finalizer));
-        if (isLast && ControllerWrites.isTerminating(object)) {
-            return Optional.of(Write.delete(object.key(), object.revision()));
+    /** Removes a finalizer. Removing the last one from a terminating object deletes the object. */
+    static void remove(StoredObject object, String finalizer, ControllerPass pass) {
+        List<String> remaining = new ArrayList<>(ObjectFields.finalizers(object.content()));
+        remaining.removeIf(finalizer::equals);
+        if (remaining.isEmpty() && ControllerWrites.isTerminating(object)) {
+            pass.remove(object);
+        } else {
+            pass.update(
+                    object,
+                    root -> root.withObject("/metadata").set("finalizers", Json.array(remaining)));
         }
-        return ControllerWrites.update(
-                object,
-                root ->
-                        root.withArray("/metadata/finalizers")
-                                .removeIf(entry -> entry.asText().equals(finalizer)));
     }
 }

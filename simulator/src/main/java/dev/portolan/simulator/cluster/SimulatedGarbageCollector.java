@@ -7,12 +7,8 @@ import dev.portolan.api.garbage.GarbageRules;
 import dev.portolan.api.garbage.OwnerGraph;
 import dev.portolan.api.garbage.OwnerReference;
 import dev.portolan.api.garbage.OwnerState;
-import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.resource.Write;
 
-import java.time.Instant;
-import java.util.Optional;
 import java.util.function.Predicate;
 
 /** The garbage collector of a simulated member, which carries out {@link GarbageRules}. */
@@ -21,36 +17,29 @@ final class SimulatedGarbageCollector implements SimulatedController {
     @Override
     public void reconcileAll(ControllerPass pass) {
         var graph = new SnapshotGraph(pass.snapshot());
-        for (ResourceType type : pass.snapshot().types()) {
-            for (StoredObject object : pass.snapshot().list(type)) {
-                writeOf(object, GarbageRules.decide(object, graph), pass.now())
-                        .ifPresent(pass::write);
-            }
+        for (StoredObject object : pass.snapshot().all()) {
+            apply(GarbageRules.decide(object, graph), object, pass);
         }
     }
 
-    private static Optional<Write> writeOf(StoredObject object, GarbageAction action, Instant now) {
-        return switch (action) {
-            case GarbageAction.Keep _, GarbageAction.AwaitOwner _ -> Optional.empty();
-            case GarbageAction.SetOwners(ArrayNode references) ->
-                    ControllerWrites.update(
+    private static void apply(GarbageAction action, StoredObject object, ControllerPass pass) {
+        switch (action) {
+            case GarbageAction.Keep _, GarbageAction.AwaitOwner _ -> {}
+            case GarbageAction.SetOwners(ArrayNode owners) ->
+                    pass.update(
                             object,
-                            root ->
-                                    root.withObject("/metadata")
-                                            .set("ownerReferences", references));
+                            root -> root.withObject("/metadata").set("ownerReferences", owners));
             case GarbageAction.RemoveFinalizer(String finalizer) ->
-                    ObjectFinalizers.remove(object, finalizer);
-            case GarbageAction.Delete delete ->
-                    delete.foreground()
-                                    && !ObjectFinalizers.has(
-                                            object, OwnerState.FOREGROUND_FINALIZER)
-                            ? ControllerWrites.update(
-                                    object,
-                                    root ->
-                                            ObjectFinalizers.add(
-                                                    root, OwnerState.FOREGROUND_FINALIZER))
-                            : ControllerWrites.delete(object, now);
-        };
+                    ObjectFinalizers.remove(object, finalizer, pass);
+            case GarbageAction.Delete delete -> {
+                String finalizer = OwnerState.FOREGROUND_FINALIZER;
+                if (delete.foreground() && !ObjectFinalizers.has(object, finalizer)) {
+                    pass.update(object, root -> ObjectFinalizers.add(root, finalizer));
+                } else {
+                    pass.delete(object);
+                }
+            }
+        }
     }
 
     private record SnapshotGraph(ControllerSnapshot snapshot) implements OwnerGraph {

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.resource.Write;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -93,7 +92,7 @@ final class SimulatedKubelet implements SimulatedController {
         if (!stopped) {
             pass.requeueAt(due);
         } else if (pod.content().items("metadata", "finalizers").isEmpty()) {
-            pass.write(Write.delete(pod.key(), pod.revision()));
+            pass.remove(pod);
         }
     }
 

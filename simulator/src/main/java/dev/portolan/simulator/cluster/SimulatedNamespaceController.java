@@ -3,7 +3,6 @@ package dev.portolan.simulator.cluster;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.resource.Write;
 
 import java.util.List;
 import java.util.Set;
@@ -35,8 +34,7 @@ final class SimulatedNamespaceController implements SimulatedController {
                 pass.snapshot().list(ResourceType.NAMESPACES).stream()
                         .map(namespace -> namespace.key().name())
                         .collect(Collectors.toSet());
-        pass.snapshot().types().stream()
-                .flatMap(type -> pass.snapshot().list(type).stream())
+        pass.snapshot().all().stream()
                 .filter(object -> !object.key().namespace().isNone())
                 .filter(object -> !names.contains(object.key().namespace().name()))
                 .forEach(pass::delete);
@@ -45,13 +43,13 @@ final class SimulatedNamespaceController implements SimulatedController {
     private static void terminate(StoredObject namespace, ControllerPass pass) {
         Namespace name = new Namespace(namespace.key().name());
         List<StoredObject> content =
-                pass.snapshot().types().stream()
-                        .flatMap(type -> pass.snapshot().listInNamespace(type, name).stream())
+                pass.snapshot().all().stream()
+                        .filter(object -> object.key().namespace().equals(name))
                         .toList();
         content.forEach(pass::delete);
         boolean hasFinalizers = !namespace.content().items("metadata", "finalizers").isEmpty();
         if (content.isEmpty() && !hasFinalizers) {
-            pass.write(Write.delete(namespace.key(), namespace.revision()));
+            pass.remove(namespace);
         } else {
             pass.updateStatus(namespace, status -> status.put("phase", "Terminating"));
         }

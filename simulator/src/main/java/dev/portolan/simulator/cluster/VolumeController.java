@@ -6,7 +6,6 @@ import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.resource.Write;
 import dev.portolan.model.workload.VolumeRequirement;
 import dev.portolan.simulator.cluster.SimulatedMemberSpec.StorageClassSpec;
 
@@ -194,7 +193,7 @@ final class VolumeController implements SimulatedController {
             if (pass.snapshot().get(ResourceType.VOLUME_CLAIMS, namespace, claim).isEmpty()) {
                 pass.effect(new ControllerEffect.DeleteVolume(namespace, claim));
             }
-            pass.write(Write.delete(volume.key(), volume.revision()));
+            pass.remove(volume);
         } else {
             pass.updateStatus(volume, status -> status.put("phase", "Released"));
         }

@@ -24,7 +24,7 @@ final class VolumeSnapshotController implements SimulatedController {
                 pass.effect(
                         new ControllerEffect.DeleteSnapshot(
                                 volumeSnapshot.key().namespace(), volumeSnapshot.key().name()));
-                ObjectFinalizers.remove(volumeSnapshot, FINALIZER).ifPresent(pass::write);
+                ObjectFinalizers.remove(volumeSnapshot, FINALIZER, pass);
             } else if (!volumeSnapshot.content().at("status", "readyToUse").asBoolean()) {
                 takeSnapshot(volumeSnapshot, pass);
             }

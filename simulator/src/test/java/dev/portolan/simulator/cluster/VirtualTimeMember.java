@@ -103,11 +103,11 @@ final class VirtualTimeMember {
                 metadata.put("creationTimestamp", now.toString()).put("generation", 1);
                 write(Write.create(key, Document.wrap(root)));
             } else {
-                write(
-                        ControllerWrites.updateSpec(
-                                        existing.get(),
-                                        stored -> stored.set("spec", root.get("spec")))
-                                .orElseThrow());
+                int generation = existing.get().content().at("metadata", "generation").asInt();
+                Document changed = edited(existing.get(), it -> it.set("spec", root.get("spec")));
+                Document next =
+                        changed.edit(it -> it.withObject("/metadata").put("generation", generation + 1));
+                write(Write.update(key, next, existing.get().revision()));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -116,8 +116,16 @@ final class VirtualTimeMember {
     }
 
     void edit(StoredObject object, Consumer<ObjectNode> change) {
-        write(ControllerWrites.update(object, change).orElseThrow());
+        write(Write.update(object.key(), edited(object, change), object.revision()));
         converge();
+    }
+
+    private static Document edited(StoredObject object, Consumer<ObjectNode> change) {
+        Document changed = object.content().edit(change);
+        if (changed.equals(object.content())) {
+            throw new IllegalArgumentException("the edit does not change " + object.key());
+        }
+        return changed;
     }
 
     void delete(StoredObject object) {
