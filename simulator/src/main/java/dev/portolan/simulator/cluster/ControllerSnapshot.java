@@ -95,8 +95,14 @@ final class ControllerSnapshot {
     List<StoredObject> controlledBy(StoredObject owner, ResourceType type) {
         return ownedBy(owner).stream()
                 .filter(object -> object.key().type().equals(type))
-                .filter(object -> OwnerLookup.controls(owner, object))
+                .filter(object -> controls(owner, object))
                 .toList();
+    }
+
+    private static boolean controls(StoredObject owner, StoredObject object) {
+        return object.content().items("metadata", "ownerReferences").stream()
+                .filter(reference -> reference.path("controller").asBoolean())
+                .anyMatch(reference -> reference.path("uid").asText().equals(owner.content().uid()));
     }
 
     /** Returns all objects by UID. */

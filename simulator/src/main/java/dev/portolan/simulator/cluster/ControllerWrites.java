@@ -84,6 +84,11 @@ final class ControllerWrites {
         return object.content().has("metadata", "deletionTimestamp");
     }
 
+    /** Returns a name for a dependent: the owner's name and a suffix from its UID and the seed. */
+    static String generateName(StoredObject owner, String seed) {
+        return owner.key().name() + "-" + nameSuffix(owner.content().uid() + seed);
+    }
+
     /**
      * Returns a five-character suffix in the style of {@code generateName}, derived from the seed.
      */

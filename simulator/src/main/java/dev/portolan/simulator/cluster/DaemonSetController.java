@@ -42,11 +42,7 @@ final class DaemonSetController implements SimulatedController {
                                         PodFields::nodeName, Function.identity(), (a, b) -> a));
         for (String node : nodes) {
             if (!byNode.containsKey(node)) {
-                String name =
-                        daemonSet.key().name()
-                                + "-"
-                                + ControllerWrites.nameSuffix(
-                                        daemonSet.content().uid() + node + pass.now());
+                String name = ControllerWrites.generateName(daemonSet, node + pass.now());
                 ObjectNode pod = ControllerWrites.podFromTemplate(daemonSet, name, pass.now());
                 pod.withObject("/spec").put("nodeName", node);
                 pod.withObject("/metadata/labels").put(HASH_LABEL, hash);

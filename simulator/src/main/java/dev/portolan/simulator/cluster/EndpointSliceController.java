@@ -55,10 +55,7 @@ final class EndpointSliceController implements SimulatedController {
         Set<String> names = new HashSet<>();
         for (int i = 0; i < slices.size(); i++) {
             List<StoredObject> slicePods = slices.get(i);
-            String name =
-                    service.key().name()
-                            + "-"
-                            + ControllerWrites.nameSuffix(service.content().uid() + "/" + i);
+            String name = ControllerWrites.generateName(service, "/" + i);
             names.add(name);
             Optional<StoredObject> slice =
                     pass.snapshot().get(ResourceType.ENDPOINT_SLICES, namespace, name);

@@ -36,10 +36,7 @@ final class JobController implements SimulatedController {
         List<StoredObject> active = pods.stream().filter(PodFields::isActive).toList();
         int desiredActive = suspended ? 0 : Math.min(parallelism, completions - succeeded);
         for (int i = active.size(); i < Math.min(desiredActive, WorkloadCounts.MAX_PODS); i++) {
-            String name =
-                    job.key().name()
-                            + "-"
-                            + ControllerWrites.nameSuffix(job.content().uid() + pass.now() + i);
+            String name = ControllerWrites.generateName(job, pass.now().toString() + i);
             ObjectNode pod = ControllerWrites.podFromTemplate(job, name, pass.now());
             pod.withObject("/metadata/labels")
                     .put("batch.kubernetes.io/job-name", job.key().name())

@@ -27,11 +27,7 @@ final class ReplicaSetController implements SimulatedController {
         List<StoredObject> pods = owned.stream().filter(PodFields::isActive).toList();
         int desired = Math.min(WorkloadCounts.desiredReplicas(replicaSet), WorkloadCounts.MAX_PODS);
         for (int i = pods.size(); i < desired; i++) {
-            String name =
-                    replicaSet.key().name()
-                            + "-"
-                            + ControllerWrites.nameSuffix(
-                                    replicaSet.content().uid() + pass.now() + i);
+            String name = ControllerWrites.generateName(replicaSet, pass.now().toString() + i);
             pass.create(
                     ResourceType.PODS,
                     ControllerWrites.podFromTemplate(replicaSet, name, pass.now()));

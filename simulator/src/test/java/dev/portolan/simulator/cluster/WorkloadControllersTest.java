@@ -239,7 +239,7 @@ class WorkloadControllersTest {
                                 .add("orphan"));
         assertThat(
                         member.list(ResourceType.PODS).stream()
-                                .filter(pod -> OwnerLookup.of(pod).isEmpty()))
+                                .filter(pod -> pod.content().items("metadata", "ownerReferences").isEmpty()))
                 .hasSize(1);
     }
 
