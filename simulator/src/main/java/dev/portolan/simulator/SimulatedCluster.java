@@ -17,7 +17,6 @@ import dev.portolan.model.volume.WriteGate;
 import dev.portolan.simulator.cluster.BootstrapObjects;
 import dev.portolan.simulator.cluster.ControllerLoop;
 import dev.portolan.simulator.cluster.PauseLock;
-import dev.portolan.simulator.cluster.PodTimings;
 import dev.portolan.simulator.cluster.SimulatedMemberSpec;
 import dev.portolan.simulator.cluster.VolumePaths;
 import dev.portolan.simulator.journal.PodJournals;
@@ -116,7 +115,7 @@ public final class SimulatedCluster implements AutoCloseable {
                         .withGarbageCollection();
         BootstrapObjects.of(spec, options.kubernetesVersion(), clock.instant())
                 .forEach(store::write);
-        controllers = new ControllerLoop(spec, store, paths, prefix, PodTimings.DEFAULT);
+        controllers = new ControllerLoop(spec, store, paths, prefix);
         journals = new PodJournals(spec.name(), paths, pauseLock, clock);
         apiServer =
                 ApiServer.start(

@@ -70,7 +70,6 @@ public final class BootstrapObjects {
                 .put("node.kubernetes.io/instance-type", group.instanceType())
                 .put("topology.kubernetes.io/region", plan.location().region())
                 .put("topology.kubernetes.io/zone", zone);
-        group.labels().forEach(labels::put);
         ObjectNode spec = node.putObject("spec");
         spec.put("podCIDR", plan.podCidrPrefix() + "." + nodeIndex + ".0/24");
         spec.put(

@@ -48,8 +48,7 @@ public final class ControllerLoop {
             SimulatedMemberSpec spec,
             ResourceStore store,
             VolumePaths paths,
-            String loadBalancerPrefix,
-            PodTimings timings) {
+            String loadBalancerPrefix) {
         this.member = spec.name().value();
         this.store = store;
         this.directories = new VolumeDirectories(paths);
@@ -65,7 +64,7 @@ public final class ControllerLoop {
                         new VolumeController(spec.storageClasses(), paths),
                         new VolumeSnapshotController(),
                         new PodScheduler(),
-                        new SimulatedKubelet(timings),
+                        new SimulatedKubelet(),
                         new ServiceController(spec.serviceCidrPrefix(), loadBalancerPrefix),
                         new EndpointSliceController());
     }

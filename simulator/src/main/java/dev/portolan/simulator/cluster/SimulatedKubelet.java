@@ -8,6 +8,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
@@ -39,11 +40,14 @@ final class SimulatedKubelet implements SimulatedController {
     private static final int FIRST_HOST = 2;
     private static final int HOSTS_PER_NODE = 253;
 
-    private final PodTimings timings;
+    /** The default time from scheduling to readiness: short, but visible in the demo. */
+    private static final Duration START_DELAY = Duration.ofSeconds(1);
 
-    SimulatedKubelet(PodTimings timings) {
-        this.timings = timings;
-    }
+    /** The time from a running pod's deletion until it is gone. */
+    private static final Duration STOP_DELAY = Duration.ofMillis(500);
+
+    /** The default run time of a pod that completes, such as a Job's. */
+    private static final Duration RUN_TIME = Duration.ofSeconds(1);
 
     @Override
     public void reconcileAll(ControllerPass pass) {
@@ -84,10 +88,10 @@ final class SimulatedKubelet implements SimulatedController {
         }
     }
 
-    private void stop(StoredObject pod, ControllerPass pass) {
+    private static void stop(StoredObject pod, ControllerPass pass) {
         Instant due =
                 Instant.parse(pod.content().text("metadata", "deletionTimestamp"))
-                        .plus(timings.stopDelay());
+                        .plus(STOP_DELAY);
         boolean stopped = !PodFields.isRunning(pod) || !pass.now().isBefore(due);
         if (!stopped) {
             pass.requeueAt(due);
@@ -96,7 +100,7 @@ final class SimulatedKubelet implements SimulatedController {
         }
     }
 
-    private void start(
+    private static void start(
             StoredObject pod, StoredObject node, Set<String> usedIps, ControllerPass pass) {
         Optional<Instant> started = PodFields.startedAt(pod);
         if (started.isEmpty()) {
@@ -106,11 +110,7 @@ final class SimulatedKubelet implements SimulatedController {
         if (!claimsAreBound(pod, pass.snapshot())) {
             return;
         }
-        Instant due =
-                started.get()
-                        .plus(
-                                PodFields.annotatedDuration(
-                                        pod, START_DELAY_ANNOTATION, timings.startDelay()));
+        Instant due = started.get().plus(startDelay(pod));
         if (pass.now().isBefore(due)) {
             pass.requeueAt(due);
             return;
@@ -125,6 +125,10 @@ final class SimulatedKubelet implements SimulatedController {
         pass.update(pod, root -> markRunning(root, pod, address, pass.now()));
     }
 
+    private static Duration startDelay(StoredObject pod) {
+        return PodFields.annotatedDuration(pod, START_DELAY_ANNOTATION, START_DELAY);
+    }
+
     private static boolean claimsAreBound(StoredObject pod, ControllerSnapshot snapshot) {
         Namespace namespace = pod.key().namespace();
         return PodFields.claimsByVolume(pod).values().stream()
@@ -135,7 +139,7 @@ final class SimulatedKubelet implements SimulatedController {
                                 .equals("Bound"));
     }
 
-    private void completeIfDue(StoredObject pod, ControllerPass pass) {
+    private static void completeIfDue(StoredObject pod, ControllerPass pass) {
         String restartPolicy = pod.content().text("spec", "restartPolicy");
         if (restartPolicy.isEmpty() || restartPolicy.equals("Always")) {
             return;
@@ -143,12 +147,8 @@ final class SimulatedKubelet implements SimulatedController {
         Instant due =
                 PodFields.startedAt(pod)
                         .orElse(pass.now())
-                        .plus(
-                                PodFields.annotatedDuration(
-                                        pod, START_DELAY_ANNOTATION, timings.startDelay()))
-                        .plus(
-                                PodFields.annotatedDuration(
-                                        pod, RUN_TIME_ANNOTATION, timings.runTime()));
+                        .plus(startDelay(pod))
+                        .plus(PodFields.annotatedDuration(pod, RUN_TIME_ANNOTATION, RUN_TIME));
         if (pass.now().isBefore(due)) {
             pass.requeueAt(due);
         } else {

@@ -54,17 +54,11 @@ public record SimulatedMemberSpec(
      *
      * @param instanceType the provider's name for the machine type
      * @param capacity the total resources of each node
-     * @param labels labels in addition to the well-known node labels
      */
-    public record NodeGroup(
-            String instanceType, int count, ResourceVector capacity, Map<String, String> labels) {
+    public record NodeGroup(String instanceType, int count, ResourceVector capacity) {
         private static final ResourceVector SYSTEM_RESERVED =
                 new ResourceVector(
                         new Millicores(80), Bytes.ofMebi(1300), Bytes.ofGibi(4), 0, Map.of());
-
-        public NodeGroup {
-            labels = Map.copyOf(labels);
-        }
 
         /** Returns a group with typical cloud defaults: a 100 GiB disk and 110 pods per node. */
         public static NodeGroup of(String instanceType, int count, int cores, int memoryGibi) {
@@ -76,8 +70,7 @@ public record SimulatedMemberSpec(
                             Bytes.ofGibi(memoryGibi),
                             Bytes.ofGibi(100),
                             110,
-                            Map.of()),
-                    Map.of());
+                            Map.of()));
         }
 
         /** Returns a node's capacity minus the system reservation. */

@@ -73,7 +73,7 @@ final class VirtualTimeMember {
                                         true,
                                         Bytes.ofGibi(100))));
         paths = new VolumePaths(directory);
-        loop = new ControllerLoop(spec, store, paths, "127.20.1", PodTimings.DEFAULT);
+        loop = new ControllerLoop(spec, store, paths, "127.20.1");
         BootstrapObjects.of(spec, "v1.34.3", now).forEach(store::write);
         apply("{apiVersion: v1, kind: Namespace, metadata: {name: shop}}");
     }
