@@ -91,7 +91,7 @@ public record SimulatedFleetSpec(
                 index,
                 region,
                 zones(region.provider(), zonePrefix),
-                List.of(standardNodes(region.provider(), nodeCount), largeNode(region.provider())),
+                nodeGroups(region.provider(), nodeCount),
                 storageClasses(region.provider()));
     }
 
@@ -100,45 +100,31 @@ public record SimulatedFleetSpec(
                 .stream().map(zone -> prefix + zone).toList();
     }
 
-    private static NodeGroup standardNodes(String provider, int count) {
-        return switch (provider) {
-            case "aws" -> NodeGroup.of("m6i.xlarge", count, 4, 16);
-            case "gcp" -> NodeGroup.of("e2-standard-4", count, 4, 16);
-            default -> NodeGroup.of("Standard_D4s_v5", count, 4, 16);
-        };
-    }
-
-    private static NodeGroup largeNode(String provider) {
-        return switch (provider) {
-            case "aws" -> NodeGroup.of("m6i.2xlarge", 1, 8, 32);
-            case "gcp" -> NodeGroup.of("e2-standard-8", 1, 8, 32);
-            default -> NodeGroup.of("Standard_D8s_v5", 1, 8, 32);
-        };
+    /** Returns {@code count} nodes of four cores and one of eight. */
+    private static List<NodeGroup> nodeGroups(String provider, int count) {
+        List<String> types =
+                switch (provider) {
+                    case "aws" -> List.of("m6i.xlarge", "m6i.2xlarge");
+                    case "gcp" -> List.of("e2-standard-4", "e2-standard-8");
+                    default -> List.of("Standard_D4s_v5", "Standard_D8s_v5");
+                };
+        return List.of(
+                NodeGroup.of(types.get(0), count, 4, 16), NodeGroup.of(types.get(1), 1, 8, 32));
     }
 
     private static List<StorageClassSpec> storageClasses(String provider) {
-        Bytes capacity = Bytes.ofGibi(2048);
         return switch (provider) {
-            case "aws" ->
-                    List.of(
-                            new StorageClassSpec("gp3", "ebs.csi.aws.com", true, false, capacity),
-                            new StorageClassSpec("io2", "ebs.csi.aws.com", false, true, capacity));
-            case "gcp" ->
-                    List.of(
-                            new StorageClassSpec(
-                                    "standard-rwo", "pd.csi.storage.gke.io", true, false, capacity),
-                            new StorageClassSpec(
-                                    "premium-rwo", "pd.csi.storage.gke.io", false, true, capacity));
-            default ->
-                    List.of(
-                            new StorageClassSpec(
-                                    "managed-csi", "disk.csi.azure.com", true, false, capacity),
-                            new StorageClassSpec(
-                                    "managed-csi-premium",
-                                    "disk.csi.azure.com",
-                                    false,
-                                    true,
-                                    capacity));
+            case "aws" -> storageClasses("ebs.csi.aws.com", "gp3", "io2");
+            case "gcp" -> storageClasses("pd.csi.storage.gke.io", "standard-rwo", "premium-rwo");
+            default -> storageClasses("disk.csi.azure.com", "managed-csi", "managed-csi-premium");
         };
+    }
+
+    private static List<StorageClassSpec> storageClasses(
+            String provisioner, String defaultClass, String retainingClass) {
+        Bytes capacity = Bytes.ofGibi(2048);
+        return List.of(
+                new StorageClassSpec(defaultClass, provisioner, true, false, capacity),
+                new StorageClassSpec(retainingClass, provisioner, false, true, capacity));
     }
 }

@@ -112,8 +112,7 @@ final class SimulatedMetricsServer {
     }
 
     private static ObjectNode newList(String kind) {
-        ObjectNode list =
-                Json.mapper().createObjectNode().put("apiVersion", API_VERSION).put("kind", kind);
+        ObjectNode list = Json.object(API_VERSION, kind);
         list.putArray("items");
         return list;
     }

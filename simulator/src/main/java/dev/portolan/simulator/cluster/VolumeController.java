@@ -87,16 +87,12 @@ final class VolumeController implements SimulatedController {
         freeByClass.computeIfPresent(
                 className, (name, remaining) -> new Bytes(remaining.value() - size.value()));
         Namespace namespace = claim.key().namespace();
-        sourceSnapshot(claim)
-                .ifPresentOrElse(
-                        snapshotName ->
-                                pass.effect(
-                                        new ControllerEffect.RestoreSnapshot(
-                                                namespace, snapshotName, claim.key().name())),
-                        () ->
-                                pass.effect(
-                                        new ControllerEffect.CreateVolume(
-                                                namespace, claim.key().name())));
+        String claimName = claim.key().name();
+        Optional<String> source = sourceSnapshot(claim);
+        pass.effect(
+                source.isPresent()
+                        ? new ControllerEffect.RestoreSnapshot(namespace, source.get(), claimName)
+                        : new ControllerEffect.CreateVolume(namespace, claimName));
         String volume = "pvc-" + claim.content().uid();
         if (pass.snapshot().get(ResourceType.VOLUMES, Namespace.NONE, volume).isEmpty()) {
             createVolume(claim, volume, storageClass.get(), pass);

@@ -1,13 +1,12 @@
 package dev.portolan.simulator.network;
 
-import java.io.BufferedReader;
+import com.google.common.io.Resources;
+
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -38,13 +37,10 @@ public final class RoundTripTable {
 
     /** Loads the table that is bundled with the simulator. */
     public static RoundTripTable ofCloudRegions() {
-        var stream =
-                Objects.requireNonNull(
-                        RoundTripTable.class.getResourceAsStream(RESOURCE), RESOURCE);
-        try (var reader =
-                new BufferedReader(new InputStreamReader(stream, StandardCharsets.UTF_8))) {
+        var resource = Resources.getResource(RoundTripTable.class, RESOURCE);
+        try {
             return new RoundTripTable(
-                    reader.lines()
+                    Resources.readLines(resource, StandardCharsets.UTF_8).stream()
                             .filter(line -> !line.isBlank() && !line.startsWith("#"))
                             .map(RoundTrip::parse)
                             .toList());
