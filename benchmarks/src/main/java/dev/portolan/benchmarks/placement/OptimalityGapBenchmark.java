@@ -5,6 +5,7 @@ import dev.portolan.model.rebalance.ObjectiveValue;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 
 /**
@@ -20,7 +21,7 @@ final class OptimalityGapBenchmark {
     private static final int QUICK_FEDERATIONS = 5;
 
     private final String stage;
-    private final List<Double> gapPercents = new ArrayList<>();
+    private final DoubleSummaryStatistics gapPercents = new DoubleSummaryStatistics();
     private int infeasibleCount;
 
     private OptimalityGapBenchmark(String stage) {
@@ -48,25 +49,18 @@ final class OptimalityGapBenchmark {
         if (value.unplaced() > 0 || value.violations() > 0) {
             infeasibleCount++;
         } else {
-            gapPercents.add(100 * (value.cost() / optimum.bound() - 1));
+            gapPercents.accept(100 * (value.cost() / optimum.bound() - 1));
         }
     }
 
     private List<ResultRow> rows(double meanGoal, double worstGoal) {
+        double worst = gapPercents.getCount() == 0 ? 0 : gapPercents.getMax();
         String label =
                 "cost above the optimum of %d federations, %s, "
-                        .formatted(gapPercents.size() + infeasibleCount, stage);
+                        .formatted(gapPercents.getCount() + infeasibleCount, stage);
         return List.of(
-                ResultRow.atMost(
-                        label + "mean",
-                        gapPercents.stream().mapToDouble(gap -> gap).average().orElse(0),
-                        "%",
-                        meanGoal),
-                ResultRow.atMost(
-                        label + "worst",
-                        gapPercents.stream().mapToDouble(gap -> gap).max().orElse(0),
-                        "%",
-                        worstGoal),
+                ResultRow.atMost(label + "mean", gapPercents.getAverage(), "%", meanGoal),
+                ResultRow.atMost(label + "worst", worst, "%", worstGoal),
                 ResultRow.atMost(
                         "of them with a broken rule or an unplaced replica, " + stage,
                         infeasibleCount,

@@ -1,10 +1,10 @@
 package dev.portolan.benchmarks.placement;
 
+import com.google.common.io.Resources;
+
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * The lowest known cost of placing all replicas of a {@link SeededFederation} without violating a
@@ -17,19 +17,16 @@ import java.util.Objects;
 public record RecordedOptimum(long seed, double cost, double bound, double seconds) {
     /** Loads all recorded optima, in seed order. */
     public static List<RecordedOptimum> loadAll() throws IOException {
-        try (InputStream in = RecordedOptimum.class.getResourceAsStream("optima.tsv")) {
-            byte[] bytes = Objects.requireNonNull(in, "optima.tsv is missing").readAllBytes();
-            return new String(bytes, StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> !line.startsWith("#"))
-                    .map(line -> line.split("\t", -1))
-                    .map(columns ->
-                            new RecordedOptimum(
-                                    Long.parseLong(columns[0]),
-                                    Double.parseDouble(columns[1]),
-                                    Double.parseDouble(columns[2]),
-                                    Double.parseDouble(columns[3])))
-                    .toList();
-        }
+        var resource = Resources.getResource(RecordedOptimum.class, "optima.tsv");
+        return Resources.readLines(resource, StandardCharsets.UTF_8).stream()
+                .filter(line -> !line.startsWith("#"))
+                .map(line -> line.split("\t", -1))
+                .map(columns ->
+                        new RecordedOptimum(
+                                Long.parseLong(columns[0]),
+                                Double.parseDouble(columns[1]),
+                                Double.parseDouble(columns[2]),
+                                Double.parseDouble(columns[3])))
+                .toList();
     }
 }

@@ -1,6 +1,7 @@
 package dev.portolan.benchmarks.placement;
 
 import com.google.common.collect.Lists;
+import com.google.common.math.Quantiles;
 
 import dev.portolan.api.SystemObjectInitializer;
 import dev.portolan.api.admission.BuiltInAdmissionChecks;
@@ -185,12 +186,8 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
 
     /** Removes several member clusters in sequence, and returns the median failover time. */
     private double medianFailoverSeconds() {
-        return IntStream.range(0, CLUSTER_LOSSES)
-                .mapToDouble(i -> failoverSeconds())
-                .sorted()
-                .skip(CLUSTER_LOSSES / 2)
-                .findFirst()
-                .orElseThrow();
+        var seconds = IntStream.range(0, CLUSTER_LOSSES).mapToDouble(_ -> failoverSeconds());
+        return Quantiles.median().compute(seconds.toArray());
     }
 
     /** Deletes the busiest member cluster, and returns the time until no placement uses it. */
