@@ -54,7 +54,7 @@ public final class DnsChaos implements Callable<Integer> {
         Files.createDirectories(directory);
         var file = new FuzzResults(run, "packets", "replies", "heap MiB", "seconds");
         int failedSeeds = 0;
-        try (FuzzedServer server = FuzzedServer.start(directory)) {
+        try (FuzzedServer server = new FuzzedServer(directory)) {
             for (long roundSeed : seeds()) {
                 if (!file.tryStart(roundSeed)) {
                     continue;

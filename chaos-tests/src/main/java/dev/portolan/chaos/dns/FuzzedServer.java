@@ -44,44 +44,32 @@ final class FuzzedServer implements AutoCloseable {
     private static final long CATALOG_TIMEOUT_NANOS = 20_000_000_000L;
     private static final Namespace SHOP = new Namespace("shop");
 
-    private final InMemoryStore store;
+    private final InMemoryStore store = new InMemoryStore();
     private final GarbageUpstream upstream;
-    private final PrometheusMeterRegistry registry;
+    private final PrometheusMeterRegistry registry =
+            new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final DnsServer server;
-
-    private FuzzedServer(
-            InMemoryStore store,
-            GarbageUpstream upstream,
-            PrometheusMeterRegistry registry,
-            DnsServer server) {
-        this.store = store;
-        this.upstream = upstream;
-        this.registry = registry;
-        this.server = server;
-    }
 
     /**
      * Starts the server and waits until it has loaded the service catalog.
      *
      * @param directory the directory for zone files and keys
      */
-    static FuzzedServer start(Path directory) throws IOException, InterruptedException {
+    FuzzedServer(Path directory) throws IOException, InterruptedException {
         for (String zone : List.of("plain.test", "signed.test")) {
             Files.writeString(directory.resolve(zone), readResource(zone));
         }
         Files.writeString(
                 directory.resolve("plain.test"), oversizedRrset(), StandardOpenOption.APPEND);
         ZoneKeyGenerator.generate(directory.resolve("Ksigned.test"), "signed.test.");
-        GarbageUpstream upstream = GarbageUpstream.open();
-        var store = new InMemoryStore();
+        upstream = GarbageUpstream.open();
         populate(store);
-        var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         String corefile =
                 readResource("Corefile")
                         .replace("FOLDER", directory.toAbsolutePath().toString())
                         .replace("UPSTREAM", "127.0.0.1:" + upstream.port());
         var udp = new UdpSettings(true, Optional.empty(), 0);
-        DnsServer dns =
+        server =
                 DnsServer.start(
                         new DnsOptions(0, "127.0.0.1", Optional.empty(), udp),
                         Corefile.parse(corefile),
@@ -89,9 +77,7 @@ final class FuzzedServer implements AutoCloseable {
                         registry,
                         Clock.systemUTC(),
                         new SplittableRandom(1));
-        var server = new FuzzedServer(store, upstream, registry, dns);
-        server.awaitCatalog();
-        return server;
+        awaitCatalog();
     }
 
     /** Returns a generator of names in this server's zones. */

@@ -20,7 +20,7 @@ class FuzzedServerIT {
     @Timeout(300)
     void survivesFuzzedPacketsAndSendsOnlyValidResponses(@TempDir Path directory) throws Exception {
         long seed = Long.getLong("portolan.seed", 1);
-        try (FuzzedServer server = FuzzedServer.start(directory)) {
+        try (FuzzedServer server = new FuzzedServer(directory)) {
             DnsFuzzRound.Result result = new DnsFuzzRound(server, seed, PACKETS).run();
 
             writeSummary(result);
