@@ -31,7 +31,6 @@ import dev.portolan.replication.drill.DrillDecider;
 import dev.portolan.replication.drill.DrillManifests;
 import dev.portolan.replication.drill.DrillObjects;
 import dev.portolan.replication.drill.DrillProgress;
-import dev.portolan.replication.operation.OperationDecider;
 import dev.portolan.replication.operation.OperationUpdate;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationViewReader;
@@ -99,15 +98,10 @@ final class DrillRunner implements Reconciler<ResourceKey> {
                 operations.stream().filter(RecoveryOperation::isDrill).toList();
         Optional<StoredObject> application = ports.get(key);
         if (application.isEmpty()) {
-            writer.write(
-                    OperationDecider.failAll(
-                            operations,
-                            "NotFound",
-                            "namespace "
-                                    + key.namespace()
-                                    + " has no ProtectedApplication "
-                                    + key.name(),
-                            ports.clock().instant()));
+            writer.fail(
+                    operations,
+                    "NotFound",
+                    "namespace " + key.namespace() + " has no ProtectedApplication " + key.name());
         } else if (!drills.isEmpty()) {
             advance(application.get(), drills);
         }
@@ -118,12 +112,7 @@ final class DrillRunner implements Reconciler<ResourceKey> {
             throws InterruptedException {
         try {
             if (application.content().has("metadata", "deletionTimestamp")) {
-                writer.write(
-                        OperationDecider.failAll(
-                                drills,
-                                "Aborted",
-                                "the application is being deleted",
-                                ports.clock().instant()));
+                writer.fail(drills, "Aborted", "the application is being deleted");
                 return;
             }
             ApplicationView view =
@@ -138,12 +127,7 @@ final class DrillRunner implements Reconciler<ResourceKey> {
                     .findFirst()
                     .ifPresent(drill -> advance(drill, view, running.map(RecoveryOperation::name)));
         } catch (DocumentException | IllegalArgumentException e) {
-            writer.write(
-                    OperationDecider.failAll(
-                            drills,
-                            "Aborted",
-                            String.valueOf(e.getMessage()),
-                            ports.clock().instant()));
+            writer.fail(drills, "Aborted", String.valueOf(e.getMessage()));
         }
     }
 

@@ -4,6 +4,7 @@ import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.replication.operation.OperationDecider;
 import dev.portolan.replication.operation.OperationUpdate;
 
 import org.slf4j.Logger;
@@ -34,6 +35,11 @@ final class OperationStatusWriter {
                 return;
             }
         }
+    }
+
+    /** Marks the operations as failed. */
+    void fail(List<RecoveryOperation> operations, String reason, String message) {
+        write(OperationDecider.failAll(operations, reason, message, ports.clock().instant()));
     }
 
     private boolean write(StoredObject stored, OperationUpdate update) {

@@ -13,7 +13,6 @@ import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.replication.ReplicationOptions;
 import dev.portolan.replication.lifecycle.StaleVolumeCheck;
-import dev.portolan.replication.operation.OperationDecider;
 import dev.portolan.replication.recovery.ProtectionPhase;
 import dev.portolan.replication.recovery.ReconcileTime;
 import dev.portolan.replication.view.ApplicationView;
@@ -159,12 +158,8 @@ final class ReplicationController implements Reconciler<ResourceKey> {
         ApplicationViewReader.Result read = reader.read(application);
         ApplicationView view = read.view();
         if (StaleVolumeCheck.isOnHold(view.application().status())) {
-            operationWriter.write(
-                    OperationDecider.failAll(
-                            view.operations(),
-                            "NotProtected",
-                            view.application().status().reason(),
-                            ports.clock().instant()));
+            operationWriter.fail(
+                    view.operations(), "NotProtected", view.application().status().reason());
         }
         if (!finalizer.releaseSurplus(stored, view, read.surplus(), term)
                 || !finalizer.prepare(stored, view, term, ports.clock().instant())) {
