@@ -10,6 +10,7 @@ import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.OverrideResult;
 import dev.portolan.model.policy.Overrides;
@@ -111,7 +112,7 @@ final class DrillRunner implements Reconciler<ResourceKey> {
     private void advance(StoredObject application, List<RecoveryOperation> drills)
             throws InterruptedException {
         try {
-            if (application.content().has("metadata", "deletionTimestamp")) {
+            if (ObjectFields.isTerminating(application.content())) {
                 writer.fail(drills, "Aborted", "the application is being deleted");
                 return;
             }

@@ -1,7 +1,5 @@
 package dev.portolan.replication.controller;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.MemberPort;
@@ -32,7 +30,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -62,13 +59,13 @@ final class ProtectionFinalizer {
         ProtectedApplication.Status status = view.application().status();
         Optional<ProtectedApplication.Status> hold =
                 StaleVolumeCheck.hold(view, !hasFinalizer, now);
-        if (isDeleted(stored)) {
+        if (ObjectFields.isTerminating(stored.content())) {
             return hasFinalizer && awaitRelease(stored, view, term, now) && hold.isEmpty();
         }
         if (hasFinalizer && hold.orElse(status).equals(status)) {
             return hold.isEmpty();
         }
-        update(
+        ports.update(
                 stored,
                 root -> {
                     if (!hasFinalizer) {
@@ -82,7 +79,7 @@ final class ProtectionFinalizer {
     /** Returns true if {@link #prepare} would change nothing, and return true. */
     static boolean isPrepared(StoredObject stored, ApplicationView view, Instant now) {
         return ObjectFields.finalizers(stored.content()).contains(FINALIZER)
-                && !isDeleted(stored)
+                && !ObjectFields.isTerminating(stored.content())
                 && StaleVolumeCheck.hold(view, false, now).isEmpty();
     }
 
@@ -107,7 +104,7 @@ final class ProtectionFinalizer {
         if (Set.copyOf(conditions).equals(Set.copyOf(status.conditions()))) {
             return true;
         }
-        update(stored, root -> root.set("status", Json.tree(status.withConditions(conditions))));
+        ports.update(stored, root -> root.set("status", Json.tree(status.withConditions(conditions))));
         return false;
     }
 
@@ -150,7 +147,7 @@ final class ProtectionFinalizer {
                         .filter(name -> !name.equals(FINALIZER))
                         .toList();
         if (!others.isEmpty()) {
-            update(
+            ports.update(
                     stored,
                     root -> root.withObject("/metadata").set("finalizers", Json.array(others)));
         } else if (delete(stored)) {
@@ -165,7 +162,7 @@ final class ProtectionFinalizer {
     boolean releaseSurplus(
             StoredObject stored, ApplicationView view, List<GroupView> surplus, Term term) {
         for (GroupView group : surplus) {
-            if (!isDeleted(stored) && ReleaseCheck.awaitsRestore(view, group)) {
+            if (!ObjectFields.isTerminating(stored.content()) && ReleaseCheck.awaitsRestore(view, group)) {
                 return true;
             }
             if (group.grant().isPresent()) {
@@ -229,19 +226,8 @@ final class ProtectionFinalizer {
                 .ifPresent(member -> members.delete(member, key, term));
     }
 
-    /**
-     * Updates the object. After a conflict, the next reconciliation starts from the newer version.
-     */
-    private void update(StoredObject stored, Consumer<ObjectNode> change) {
-        ports.update(stored, change);
-    }
-
     private boolean delete(StoredObject stored) {
         return ports.store().write(Write.delete(stored.key(), stored.revision()))
                 instanceof WriteOutcome.Written;
-    }
-
-    private static boolean isDeleted(StoredObject stored) {
-        return stored.content().has("metadata", "deletionTimestamp");
     }
 }

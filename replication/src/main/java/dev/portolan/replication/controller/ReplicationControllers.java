@@ -55,7 +55,10 @@ public final class ReplicationControllers {
             return get(key).map(stored -> MemberCluster.read(stored.content()));
         }
 
-        /** Writes a change, and returns false if the object has changed since it was read. */
+        /**
+         * Writes a change, and returns false if the object has changed since it was read. The next
+         * reconciliation then starts from the newer version.
+         */
         boolean update(StoredObject stored, Consumer<ObjectNode> change) {
             Write write =
                     Write.update(stored.key(), stored.content().edit(change), stored.revision());

@@ -8,6 +8,7 @@ import dev.portolan.members.connect.MemberApi;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.informer.ObjectCache;
 import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.resource.Document;
@@ -151,7 +152,7 @@ public final class KubernetesVolumeApi implements MemberVolumeApi, NodeApi, Auto
                         new Claim(
                                 requestedSize(claim),
                                 !claim.text("spec", "volumeName").isEmpty(),
-                                claim.has("metadata", "deletionTimestamp")));
+                                ObjectFields.isTerminating(claim)));
     }
 
     private static Bytes requestedSize(Document claim) {

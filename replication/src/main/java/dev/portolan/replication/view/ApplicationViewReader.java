@@ -48,6 +48,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Reads an {@link ApplicationView} from the store, the Raft log and the member clusters. The view
@@ -159,12 +160,9 @@ public final class ApplicationViewReader {
 
     private Map<ClusterName, MemberCluster> clusters() {
         Map<ClusterName, MemberCluster> clusters = new HashMap<>();
-        for (StoredObject stored :
-                store.list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, ReadConsistency.LOCAL)
-                        .items()) {
-            parse(stored, MemberCluster::read)
-                    .ifPresent(member -> clusters.put(member.name(), member));
-        }
+        list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE)
+                .flatMap(stored -> parse(stored, MemberCluster::read).stream())
+                .forEach(member -> clusters.put(member.name(), member));
         return clusters;
     }
 
@@ -268,13 +266,7 @@ public final class ApplicationViewReader {
             return List.of();
         }
         List<StoredObject> found =
-                store
-                        .list(
-                                ResourceType.PROTECTED_APPLICATIONS,
-                                application.namespace(),
-                                ReadConsistency.LOCAL)
-                        .items()
-                        .stream()
+                list(ResourceType.PROTECTED_APPLICATIONS, application.namespace())
                         .filter(stored ->
                                 stored.content().text("status", "primary").equals(lost.get())
                                         || stored.content()
@@ -305,10 +297,7 @@ public final class ApplicationViewReader {
                                 .isEmpty())) {
             return List.of();
         }
-        return store
-                .list(ResourceType.RETAINED_COPIES, Namespace.NONE, ReadConsistency.LOCAL)
-                .items()
-                .stream()
+        return list(ResourceType.RETAINED_COPIES, Namespace.NONE)
                 .flatMap(stored -> parse(stored, RetainedCopy::read).stream())
                 .filter(copy -> copy.group().namespace().equals(application.namespace()))
                 .toList();
@@ -322,10 +311,7 @@ public final class ApplicationViewReader {
 
     /** Returns the pending and running operations of one namespace or of all, oldest first. */
     public List<RecoveryOperation> unfinishedOperations(Namespace namespace) {
-        return store
-                .list(ResourceType.RECOVERY_OPERATIONS, namespace, ReadConsistency.LOCAL)
-                .items()
-                .stream()
+        return list(ResourceType.RECOVERY_OPERATIONS, namespace)
                 .filter(stored -> !stored.content().has("status", "completionTime"))
                 .sorted(Comparator.comparing(StoredObject::created))
                 .flatMap(stored -> parse(stored, RecoveryOperation::read).stream())
@@ -419,6 +405,10 @@ public final class ApplicationViewReader {
 
     private Optional<StoredObject> get(ResourceKey key) {
         return store.get(key, ReadConsistency.LOCAL);
+    }
+
+    private Stream<StoredObject> list(ResourceType type, Namespace namespace) {
+        return store.list(type, namespace, ReadConsistency.LOCAL).items().stream();
     }
 
     /**
