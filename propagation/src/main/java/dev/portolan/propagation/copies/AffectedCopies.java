@@ -47,6 +47,11 @@ final class AffectedCopies {
         return keys;
     }
 
+    /** Returns true if an object can affect a member that neither has nor gets a copy of it. */
+    static boolean concernsAllMembers(ResourceKey key) {
+        return key.namespace().isNone() || ControlSettings.isPolicy(key);
+    }
+
     static Set<ResourceKey> by(FederationChange change, MemberView view) {
         ClusterName member = view.member();
         DesiredState before = change.before().intents();

@@ -1,10 +1,13 @@
 package dev.portolan.propagation.copies;
 
-import com.google.common.collect.Maps;
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
 
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore.Subscription;
 import dev.portolan.propagation.apply.ApplyContext;
 import dev.portolan.propagation.apply.ApplyStateMachine;
@@ -22,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -66,7 +70,22 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
 
     private synchronized void onFederationChanged(FederationChange change) {
         snapshot = change.after();
-        members.values().forEach(member -> member.copies().onFederationChanged(change));
+        SetMultimap<ClusterName, ResourceKey> keys = HashMultimap.create();
+        for (ResourceKey key : Sets.union(change.objects(), change.desired())) {
+            Set<ClusterName> concerned =
+                    AffectedCopies.concernsAllMembers(key)
+                            ? members.keySet()
+                            : Sets.union(
+                                    holdersAndTargets(key),
+                                    change.before().intents().membersOf(key));
+            concerned.forEach(member -> keys.put(member, key));
+        }
+        members.forEach((name, member) ->
+                member.copies().onFederationChanged(change.restrictedTo(keys.get(name))));
+    }
+
+    private Set<ClusterName> holdersAndTargets(ResourceKey key) {
+        return Sets.union(leader.views().holdersOf(key), snapshot.intents().membersOf(key));
     }
 
     private synchronized void onViewChanged(ViewChange change, Consumer<CopyKey> enqueue) {
@@ -87,10 +106,12 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
         if (change.isRemoval()) {
             members.remove(name);
         }
-        if (!change.replicaCounts().isEmpty()) {
-            for (Member other : Maps.filterKeys(members, key -> !key.equals(name)).values()) {
-                other.copies()
-                        .onReplicasChanged(change.replicaCounts(), leader.views().replicaCounts());
+        for (ResourceKey workload : change.replicaCounts()) {
+            var counts = leader.views().replicaCounts().getOrDefault(workload, Map.of());
+            for (ClusterName other : holdersAndTargets(workload)) {
+                if (!other.equals(name) && members.containsKey(other)) {
+                    members.get(other).copies().onReplicasChanged(workload, counts);
+                }
             }
         }
     }

@@ -5,7 +5,6 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.SetMultimap;
-import com.google.common.collect.Sets;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Namespace;
@@ -29,7 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -87,15 +85,12 @@ final class MemberCopies {
         onChanged(wasWritable, () -> AffectedCopies.by(change, snapshot));
     }
 
-    /** Follows the replica counts of workloads in another member. */
+    /** Follows the replica counts of a workload in another member. */
     synchronized void onReplicasChanged(
-            Set<ResourceKey> workloads,
-            Map<ResourceKey, Map<ClusterName, MemberReplicaCounts>> counts) {
-        Predicate<ResourceKey> isMoving =
-                key ->
-                        AffectedCopies.isMoving(
-                                key, snapshot, view, counts.getOrDefault(key, Map.of()));
-        onChanged(isWritable(), () -> Sets.filter(workloads, isMoving::test));
+            ResourceKey workload, Map<ClusterName, MemberReplicaCounts> counts) {
+        if (isWritable() && AffectedCopies.isMoving(workload, snapshot, view, counts)) {
+            order.onChanged(Set.of(workload));
+        }
     }
 
     /** Ends every backoff, because a cause of failures may be gone. */

@@ -97,6 +97,17 @@ public record FederationChange(
                 .toList();
     }
 
+    /** Returns this change with only some of its {@code objects} and {@code desired}. */
+    public FederationChange restrictedTo(Set<ResourceKey> keys) {
+        return new FederationChange(
+                before,
+                after,
+                Sets.intersection(keys, objects),
+                Sets.intersection(keys, desired),
+                members,
+                services);
+    }
+
     /** Returns true if no controller could act before, because the store had not been read. */
     public boolean isFirst() {
         return before.objects().isEmpty();

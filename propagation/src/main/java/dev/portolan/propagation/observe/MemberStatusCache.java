@@ -9,6 +9,7 @@ import dev.portolan.members.connect.ProbeLiveness;
 import dev.portolan.members.health.MemberHealth;
 import dev.portolan.members.informer.FleetCacheUsage;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.collection.PersistentIndex;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
@@ -18,25 +19,30 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
  * The leader's in-memory cache of the latest {@link MemberView} of every member cluster. An update
- * costs what it changes. Thread-safe; views are immutable.
+ * costs what it changes. Thread-safe; views are immutable, and reads take no lock.
  */
 public final class MemberStatusCache {
     private final Listeners<ViewChange> listeners = new Listeners<>();
     private final FleetCacheUsage cacheUsage = new FleetCacheUsage();
 
     // Written under the lock of this.
-    private volatile PersistentMap<ClusterName, MemberView> views = PersistentMap.empty();
-    private volatile PersistentMap<ResourceKey, Map<ClusterName, MemberReplicaCounts>> counts =
-            PersistentMap.empty();
+    private volatile State state =
+            new State(PersistentMap.empty(), PersistentMap.empty(), PersistentIndex.empty());
+
+    private record State(
+            PersistentMap<ClusterName, MemberView> views,
+            PersistentMap<ResourceKey, Map<ClusterName, MemberReplicaCounts>> counts,
+            PersistentIndex<ResourceKey, ClusterName> holders) {}
 
     /** Sends every change to a listener, in order, after one for each current view. */
     public synchronized ResourceStore.Subscription subscribe(Consumer<ViewChange> listener) {
-        views.forEach((member, view) -> {
+        all().forEach((member, view) -> {
             MemberView unknown = MemberView.unknown(member);
             listener.accept(
                     new ViewChange(unknown, view, false, changedObjects(unknown, view), Set.of()));
@@ -53,13 +59,26 @@ public final class MemberStatusCache {
         put(change.apply(view(member)));
     }
 
-    /** Changes a member's view, unless the member has left. */
-    public synchronized void updateIfPresent(ClusterName member, UnaryOperator<MemberView> change) {
-        views.find(member).map(change).ifPresent(this::put);
+    /**
+     * Changes a member's view, unless the member has left.
+     *
+     * @param change pure, because it may be called twice
+     */
+    public void updateIfPresent(ClusterName member, UnaryOperator<MemberView> change) {
+        // Most calls change nothing. Hundreds of them, queued for the lock, would hold up the
+        // probes.
+        if (state.views()
+                .find(member)
+                .filter(view -> !change.apply(view).equals(view))
+                .isPresent()) {
+            synchronized (this) {
+                state.views().find(member).map(change).ifPresent(this::put);
+            }
+        }
     }
 
     public synchronized void put(MemberView view) {
-        if (!view.equals(views.get(view.member()))) {
+        if (!view.equals(all().get(view.member()))) {
             replace(view, false);
         }
     }
@@ -77,18 +96,18 @@ public final class MemberStatusCache {
 
     /** Removes a member that has left the federation. */
     public synchronized void remove(ClusterName member) {
-        if (views.containsKey(member)) {
+        if (all().containsKey(member)) {
             replace(MemberView.unknown(member), true);
         }
     }
 
     public MemberView view(ClusterName member) {
-        return views.find(member).orElseGet(() -> MemberView.unknown(member));
+        return state.views().find(member).orElseGet(() -> MemberView.unknown(member));
     }
 
     /** Returns the views in the order of the members' names. The result is immutable. */
     public Map<ClusterName, MemberView> all() {
-        return views;
+        return state.views();
     }
 
     /**
@@ -96,7 +115,22 @@ public final class MemberStatusCache {
      * least as recent as any view read earlier.
      */
     public Map<ResourceKey, Map<ClusterName, MemberReplicaCounts>> replicaCounts() {
-        return counts;
+        return state.counts();
+    }
+
+    /** Returns the members that have a copy of an object, or its remaining pods. */
+    public Set<ClusterName> holdersOf(ResourceKey key) {
+        return state.holders().get(key);
+    }
+
+    /** Returns the part of {@link #all} with the holders of an object and some further members. */
+    public Map<ClusterName, MemberView> viewsOf(ResourceKey key, Set<ClusterName> further) {
+        Map<ClusterName, MemberView> found = new TreeMap<>();
+        State current = state;
+        for (ClusterName member : Sets.union(current.holders().get(key), further)) {
+            current.views().find(member).ifPresent(view -> found.put(member, view));
+        }
+        return found;
     }
 
     private void replace(MemberView after, boolean isRemoval) {
@@ -104,7 +138,8 @@ public final class MemberStatusCache {
         MemberView before = view(member);
         Set<ResourceKey> objects = changedObjects(before, after);
         Set<ResourceKey> recounted = new HashSet<>();
-        PersistentMap<ResourceKey, Map<ClusterName, MemberReplicaCounts>> newCounts = counts;
+        PersistentMap<ResourceKey, Map<ClusterName, MemberReplicaCounts>> newCounts =
+                state.counts();
         for (ResourceKey key :
                 before.isReady() == after.isReady()
                         ? objects
@@ -117,8 +152,21 @@ public final class MemberStatusCache {
                 recounted.add(key);
             }
         }
-        counts = newCounts;
-        views = isRemoval ? views.without(member) : views.with(member, after);
+        PersistentIndex<ResourceKey, ClusterName> holders = state.holders();
+        for (ResourceKey key : objects) {
+            boolean holds =
+                    after.managedObjects().containsKey(key) || after.workloads().containsKey(key);
+            if (holds != holders.get(key).contains(member)) {
+                holders = holders.updated(key, member, holds);
+            }
+        }
+        state =
+                new State(
+                        isRemoval
+                                ? state.views().without(member)
+                                : state.views().with(member, after),
+                        newCounts,
+                        holders);
         listeners.publish(new ViewChange(before, after, isRemoval, objects, recounted));
     }
 

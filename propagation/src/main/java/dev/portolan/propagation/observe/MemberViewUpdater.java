@@ -111,9 +111,13 @@ final class MemberViewUpdater {
         PodIndex.Affected affected = pods.update(next.snapshot(), changed);
         affected.nodes().forEach(inventory::onPodsChanged);
         outdated.addAll(affected.rootOwners());
-        outdated.addAll(
-                PersistentMap.changedKeys(
-                        before.desiredState().byKey(), next.desiredState().byKey()));
+        // The first observation covers all that the member has, so it skips the rest of the
+        // federation.
+        if (!before.snapshot().equals(MemberSnapshot.EMPTY)) {
+            outdated.addAll(
+                    PersistentMap.changedKeys(
+                            before.desiredState().byKey(), next.desiredState().byKey()));
+        }
         outdated.forEach(this::updateWorkload);
 
         if (!before.gateway().equals(next.gateway())) {

@@ -222,7 +222,7 @@ final class ControlConditions {
     }
 
     /** Returns the members that have, or should have, a copy. */
-    private static Stream<ClusterName> membersOf(Placement placement) {
+    static Stream<ClusterName> membersOf(Placement placement) {
         return Stream.concat(
                         placement.members().stream(),
                         placement.status().clusters().stream()

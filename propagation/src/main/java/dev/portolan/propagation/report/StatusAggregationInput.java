@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * from its copies in member clusters.
  *
  * @param desired the template and its assigned members; there are none if no policy selects it
- * @param views the leader's latest observations of each member
+ * @param views the leader's latest observations of the members that have or should have a copy
  * @param allUpToDate whether every assigned member has the current manifest
  * @param staged present while a staged rollout is unfinished or has failed
  */

@@ -15,9 +15,11 @@ import dev.portolan.propagation.observe.MemberView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -50,15 +52,19 @@ public record TemplateStatusReporter(LeaderContext leader) implements Reconciler
 
     private ReconcileResult reconcile(ResourceKey key, FederationSnapshot snapshot) {
         Instant now = leader.clock().instant();
-        Map<ClusterName, MemberView> views = leader.reportedViews().all();
         if (snapshot.intents().orphansPods(key)) {
-            return mayHaveCopies(key, snapshot, views)
+            return mayHaveCopies(key, snapshot, leader.reportedViews().all())
                     ? ReconcileResult.after(ORPHAN_CHECK_INTERVAL)
                     : ReconcileResult.write(
                             List.of(
                                     OrphanFinalizer.remove(
                                             snapshot.objects().find(key).orElseThrow())));
         }
+        Set<ClusterName> members = new HashSet<>(snapshot.intents().membersOf(key));
+        snapshot.placementOf(key).stream()
+                .flatMap(ControlConditions::membersOf)
+                .forEach(members::add);
+        Map<ClusterName, MemberView> views = leader.reportedViews().viewsOf(key, members);
         Optional<Duration> delay = FirstStatusRule.delay(key, snapshot, views, now);
         if (delay.isPresent()) {
             return ReconcileResult.after(delay.get());

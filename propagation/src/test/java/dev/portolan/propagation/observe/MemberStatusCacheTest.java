@@ -11,9 +11,12 @@ import dev.portolan.model.resource.ResourceType;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 class MemberStatusCacheTest {
     private static final ClusterName FRA = new ClusterName("fra");
@@ -49,5 +52,35 @@ class MemberStatusCacheTest {
         assertThat(statusCache.replicaCounts().get(WEB)).containsOnlyKeys(LON);
         statusCache.remove(LON);
         assertThat(statusCache.replicaCounts()).isEmpty();
+    }
+
+    @Test
+    void findsTheHoldersOfAnObjectWhetherOrNotTheyAreReady() {
+        statusCache.setUnusable(FRA, MemberConnectionRegistry.Reason.CredentialsInvalid, "expired");
+        statusCache.put(MemberView.unknown(LON));
+
+        assertThat(statusCache.viewsOf(WEB, Set.of())).containsOnlyKeys(FRA);
+        assertThat(statusCache.viewsOf(WEB, Set.of(LON, new ClusterName("gone"))))
+                .containsOnlyKeys(FRA, LON);
+
+        statusCache.remove(FRA);
+        assertThat(statusCache.holdersOf(WEB)).isEmpty();
+    }
+
+    @Test
+    void anUpdateThatChangesNothingDoesNotWaitForOthers() {
+        Runnable unchanged =
+                () ->
+                        statusCache.updateIfPresent(
+                                LON,
+                                view -> view.withOutcome(WEB, Optional.empty(), Optional.empty()));
+
+        statusCache.update(
+                FRA,
+                view -> {
+                    assertThat(CompletableFuture.runAsync(unchanged))
+                            .succeedsWithin(Duration.ofSeconds(10));
+                    return view;
+                });
     }
 }
