@@ -251,18 +251,10 @@ final class GarbageCollector implements Reconciler<ResourceKey>, OwnerGraph {
             warn(object, "GarbageCollectionFailed", "no version of its kind is served");
             return Result.FAILED;
         }
+        String path = kind.get().pathOf(object.key());
         var request =
-                new ApiRequest(
-                        method,
-                        kind.get().pathOf(object.key()),
-                        Map.of(),
-                        "",
-                        method.equals("PATCH")
-                                ? "application/merge-patch+json"
-                                : "application/json",
-                        "garbage-collector",
-                        ResponseJson.toBytes(body),
-                        UserIdentity.GARBAGE_COLLECTOR);
+                ApiRequest.json(
+                        method, path, body, "garbage-collector", UserIdentity.GARBAGE_COLLECTOR);
         var response = (ApiResponse.Buffered) api.handle(request, Optional.empty());
         if (response.code() < 300) {
             return Result.DONE;

@@ -19,7 +19,6 @@ import dev.portolan.model.resource.WatchEvent;
 
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -92,14 +91,11 @@ final class NamespaceController implements Reconciler<ResourceKey> {
         ObjectNode options = ResponseJson.newObject();
         options.putObject("preconditions").put("uid", namespace.content().uid());
         var request =
-                new ApiRequest(
+                ApiRequest.json(
                         "DELETE",
                         "/api/v1/namespaces/" + namespace.key().name(),
-                        Map.of(),
-                        "",
-                        "application/json",
+                        options,
                         "namespace-controller",
-                        ResponseJson.toBytes(options),
                         UserIdentity.GARBAGE_COLLECTOR);
         return ((ApiResponse.Buffered) api.handle(request, Optional.empty())).code() < 300;
     }

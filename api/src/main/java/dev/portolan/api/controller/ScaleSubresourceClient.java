@@ -22,7 +22,6 @@ import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -124,16 +123,8 @@ public record ScaleSubresourceClient(
         ObjectNode patch = ResponseJson.newObject();
         patch.putObject("metadata").put("resourceVersion", object.revision().toString());
         patch.putObject("spec").put("replicas", replicas);
-        var request =
-                new ApiRequest(
-                        "PATCH",
-                        kind.pathOf(object.key()) + "/scale",
-                        Map.of(),
-                        "",
-                        "application/merge-patch+json",
-                        FIELD_MANAGER,
-                        ResponseJson.toBytes(patch),
-                        CALLER);
+        String path = kind.pathOf(object.key()) + "/scale";
+        var request = ApiRequest.json("PATCH", path, patch, FIELD_MANAGER, CALLER);
         return (ApiResponse.Buffered) api.handle(request, Optional.empty());
     }
 }

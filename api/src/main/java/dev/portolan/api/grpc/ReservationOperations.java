@@ -1,7 +1,5 @@
 package dev.portolan.api.grpc;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -26,7 +24,6 @@ import dev.portolan.model.workload.WorkloadRef;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -129,21 +126,10 @@ final class ReservationOperations {
         ObjectNode options = Json.mapper().createObjectNode();
         options.putObject("preconditions")
                 .put("resourceVersion", stored.orElseThrow().revision().toString());
-        ResourceRequest resourceRequest =
-                new ResourceRequest(
-                        kind,
-                        key.namespace(),
-                        key.name(),
-                        "",
-                        new ApiRequest(
-                                "DELETE",
-                                "/" + key.name(),
-                                Map.of(),
-                                "application/json",
-                                "application/json",
-                                ManifestWriter.FIELD_MANAGER,
-                                options.toString().getBytes(UTF_8),
-                                caller));
+        var delete =
+                ApiRequest.json(
+                        "DELETE", "/" + key.name(), options, ManifestWriter.FIELD_MANAGER, caller);
+        var resourceRequest = new ResourceRequest(kind, key.namespace(), key.name(), "", delete);
         var _ = manifestWriter.execute(resourceRequest);
         return ReleaseResponse.getDefaultInstance();
     }

@@ -1,5 +1,6 @@
 package dev.portolan.api.protocol;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.portolan.api.security.UserIdentity;
 
 import java.util.HashMap;
@@ -30,6 +31,14 @@ public record ApiRequest(
         UserIdentity caller) {
     public ApiRequest {
         query = Map.copyOf(query);
+    }
+
+    /** Returns an in-process request with a JSON body, which for {@code PATCH} is a merge patch. */
+    public static ApiRequest json(
+            String method, String path, JsonNode body, String userAgent, UserIdentity caller) {
+        String type = method.equals("PATCH") ? "application/merge-patch+json" : "application/json";
+        return new ApiRequest(
+                method, path, Map.of(), "", type, userAgent, ResponseJson.toBytes(body), caller);
     }
 
     /** Returns the first value of a query parameter, unless it is absent or empty. */

@@ -15,7 +15,6 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
 
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -62,18 +61,10 @@ public record ObjectClient(Transport transport, boolean isDryRun) {
 
     private List<String> send(
             UserIdentity user, String method, ServedKind kind, ResourceKey key, JsonNode body) {
-        var request =
-                new ApiRequest(
-                        method,
-                        kind.pathOf(key),
-                        isDryRun ? Map.of("dryRun", List.of("All")) : Map.of(),
-                        "",
-                        method.equals("PATCH")
-                                ? "application/merge-patch+json"
-                                : "application/json",
-                        "kubefed-translator",
-                        ResponseJson.toBytes(body),
-                        user);
+        var request = ApiRequest.json(method, kind.pathOf(key), body, "kubefed-translator", user);
+        if (isDryRun) {
+            request = request.withParameter("dryRun", "All");
+        }
         var response = (ApiResponse.Buffered) transport.handle(kind, key, request);
         if (response.code() >= 300) {
             Document status = Document.parse(response.body());
