@@ -2,6 +2,7 @@ package dev.portolan.cli.client;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * A poller with which commands and the demo wait for a condition. It probes at least once, and
@@ -15,20 +16,26 @@ public record ConditionPoller(Duration interval) {
         T get() throws InterruptedException;
     }
 
-    /** Polls until the probe yields a value, and returns it; empty on timeout. */
-    public <T> Optional<T> await(Duration timeout, Probe<Optional<T>> probe)
+    /** Polls until a result is final or the timeout has passed, and returns the last result. */
+    public <T> T poll(Duration timeout, Probe<T> probe, Predicate<T> isFinal)
             throws InterruptedException {
         long startNanos = System.nanoTime();
-        Optional<T> result = probe.get();
-        while (result.isEmpty() && System.nanoTime() - startNanos < timeout.toNanos()) {
+        T result = probe.get();
+        while (!isFinal.test(result) && System.nanoTime() - startNanos < timeout.toNanos()) {
             Thread.sleep(interval);
             result = probe.get();
         }
         return result;
     }
 
+    /** Polls until the probe yields a value, and returns it; empty on timeout. */
+    public <T> Optional<T> await(Duration timeout, Probe<Optional<T>> probe)
+            throws InterruptedException {
+        return poll(timeout, probe, Optional::isPresent);
+    }
+
     /** Returns true if {@code condition} became true before the timeout. */
     public boolean until(Duration timeout, Probe<Boolean> condition) throws InterruptedException {
-        return await(timeout, () -> Optional.of(condition.get()).filter(met -> met)).isPresent();
+        return poll(timeout, condition, Boolean::booleanValue);
     }
 }

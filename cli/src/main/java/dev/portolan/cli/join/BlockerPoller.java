@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -26,17 +25,14 @@ final class BlockerPoller {
             Supplier<Optional<String>> blocker, Duration timeout, Consumer<String> progress)
             throws InterruptedException {
         Set<String> reported = new HashSet<>();
-        var last = new AtomicReference<>("");
-        boolean cleared =
-                POLLER.until(
-                        timeout,
-                        () -> {
-                            Optional<String> current = blocker.get();
-                            current.ifPresent(last::set);
-                            current.filter(reported::add)
-                                    .ifPresent(text -> progress.accept("waiting: " + text));
-                            return current.isEmpty();
-                        });
-        return cleared ? Optional.empty() : Optional.ofNullable(last.get());
+        return POLLER.poll(
+                timeout,
+                () -> {
+                    Optional<String> current = blocker.get();
+                    current.filter(reported::add)
+                            .ifPresent(text -> progress.accept("waiting: " + text));
+                    return current;
+                },
+                Optional::isEmpty);
     }
 }

@@ -3,6 +3,7 @@ package dev.portolan.cli.recovery;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.cli.client.ClientException;
+import dev.portolan.cli.client.ConditionPoller;
 import dev.portolan.cli.client.ControlClient;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -29,7 +30,7 @@ import java.util.stream.Collectors;
  */
 public final class RecoveryClient {
     private static final int FORBIDDEN = 403;
-    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final ConditionPoller POLLER = new ConditionPoller(Duration.ofSeconds(1));
 
     private final ControlClient control;
 
@@ -100,17 +101,13 @@ public final class RecoveryClient {
     public List<RetainedCopy> awaitPurge(List<RetainedCopy> copies, Duration timeout)
             throws InterruptedException {
         Set<String> names = copies.stream().map(RetainedCopy::name).collect(Collectors.toSet());
-        long startNanos = System.nanoTime();
-        while (true) {
-            List<RetainedCopy> left =
-                    retainedCopies(Namespace.NONE).stream()
-                            .filter(copy -> names.contains(copy.name()))
-                            .toList();
-            if (left.isEmpty() || System.nanoTime() - startNanos >= timeout.toNanos()) {
-                return left;
-            }
-            Thread.sleep(POLL_INTERVAL);
-        }
+        return POLLER.poll(
+                timeout,
+                () ->
+                        retainedCopies(Namespace.NONE).stream()
+                                .filter(copy -> names.contains(copy.name()))
+                                .toList(),
+                List::isEmpty);
     }
 
     /** Asks the members to delete the unreplicated writes of these epochs. */
