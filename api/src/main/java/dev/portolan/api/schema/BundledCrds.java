@@ -33,8 +33,7 @@ final class BundledCrds {
 
     /** Returns the kinds of a loaded definition, which this method takes ownership of. */
     static List<ServedKind> parse(ObjectNode definition) {
-        return CrdParser.parse(
-                Document.wrap(definition), BundledCrds::resolveSchema, CrdColumnFunctions::byName);
+        return CrdParser.parse(Document.wrap(definition), BundledCrds::resolveSchema);
     }
 
     private static Schema resolveSchema(String definition) {

@@ -8,6 +8,7 @@ import dev.portolan.api.schema.ServedKind.Names;
 import dev.portolan.api.schema.ServedKind.Origin;
 import dev.portolan.api.schema.ServedKind.ScalePaths;
 import dev.portolan.api.schema.column.AppliedColumns;
+import dev.portolan.api.schema.column.CrdColumnFunctions;
 import dev.portolan.api.schema.column.JsonPath;
 import dev.portolan.api.schema.column.PrinterColumn;
 import dev.portolan.api.schema.column.TableCells;
@@ -40,23 +41,16 @@ public final class CrdParser {
      * @throws IllegalArgumentException naming the invalid or missing field
      */
     public static List<ServedKind> parse(Document definition) {
-        return parse(definition, KubernetesSchemas::schema, name -> Optional.empty());
+        return parse(definition, KubernetesSchemas::schema);
     }
 
-    /**
-     * Like {@link #parse(Document)}, with lookups for schema references and for columns that name a
-     * {@code function} instead of a JSONPath.
-     */
-    static List<ServedKind> parse(
-            Document definition,
-            Function<String, Schema> schemaResolver,
-            Function<String, Optional<PrinterColumn.CellFunction>> cellFunctions) {
+    /** Like {@link #parse(Document)}, with a lookup for schema references. */
+    static List<ServedKind> parse(Document definition, Function<String, Schema> schemaResolver) {
         VersionParser parser =
                 new VersionParser(
                         definition,
                         definition.at("spec", "names"),
-                        new SchemaReader(schemaResolver),
-                        cellFunctions);
+                        new SchemaReader(schemaResolver));
         List<JsonNode> versions = new ArrayList<>(definition.items("spec", "versions"));
         versions.removeIf(version -> !version.path("served").asBoolean(true));
         versions.sort((a, b) -> Boolean.compare(isStorageVersion(b), isStorageVersion(a)));
@@ -81,8 +75,7 @@ public final class CrdParser {
                 new VersionParser(
                         definition,
                         definition.at("status", "acceptedNames"),
-                        SchemaReader.forMerging(),
-                        name -> Optional.empty());
+                        SchemaReader.forMerging());
         AppliedVersionReader versions = new AppliedVersionReader(definition, revision);
         List<ServedKind> kinds =
                 versions.servedVersions().stream()
@@ -101,11 +94,7 @@ public final class CrdParser {
         return version.path("storage").asBoolean(true);
     }
 
-    private record VersionParser(
-            Document definition,
-            JsonNode names,
-            SchemaReader schemas,
-            Function<String, Optional<PrinterColumn.CellFunction>> cellFunctions) {
+    private record VersionParser(Document definition, JsonNode names, SchemaReader schemas) {
         ServedKind toServedKind(JsonNode version, Optional<AppliedVersion> applied) {
             String kind = names.path("kind").asText();
             if (kind.isEmpty()) {
@@ -162,12 +151,10 @@ public final class CrdParser {
         private List<PrinterColumn> columns(JsonNode version) {
             List<PrinterColumn> columns = new ArrayList<>();
             columns.add(TableCells.NAME);
-            boolean hasAge = false;
             for (JsonNode column : version.path("additionalPrinterColumns")) {
-                hasAge |= column.path("name").asText().equalsIgnoreCase("age");
                 columns.add(column(column));
             }
-            if (!hasAge && columns.size() == 1) {
+            if (columns.size() == 1) {
                 columns.add(TableCells.AGE);
             }
             return columns;
@@ -187,8 +174,7 @@ public final class CrdParser {
         private PrinterColumn.CellFunction cell(JsonNode column, String type) {
             if (column.has("function")) {
                 String name = column.get("function").asText();
-                return cellFunctions
-                        .apply(name)
+                return CrdColumnFunctions.byName(name)
                         .orElseThrow(() ->
                                 new IllegalArgumentException("unknown column function " + name));
             }
