@@ -3,11 +3,13 @@ package dev.portolan.api.schema.column;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
+import dev.portolan.model.object.ObjectFields;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -43,14 +45,19 @@ public final class TableCells {
      * timestamp is invalid.
      */
     public static JsonNode age(JsonNode time, Instant now) {
-        if (!time.isTextual()) {
-            return TextNode.valueOf(UNKNOWN);
-        }
+        return TextNode.valueOf(
+                parseTime(time)
+                        .map(timestamp -> formatDuration(Duration.between(timestamp, now)))
+                        .orElse(UNKNOWN));
+    }
+
+    static Optional<Instant> parseTime(JsonNode time) {
         try {
-            Instant timestamp = OffsetDateTime.parse(time.asText()).toInstant();
-            return TextNode.valueOf(formatDuration(Duration.between(timestamp, now)));
+            return time.isTextual()
+                    ? Optional.of(OffsetDateTime.parse(time.asText()).toInstant())
+                    : Optional.empty();
         } catch (DateTimeException e) {
-            return TextNode.valueOf(UNKNOWN);
+            return Optional.empty();
         }
     }
 
@@ -113,8 +120,7 @@ public final class TableCells {
 
     /** Formats a map as {@code key=value,...}, sorted by key. */
     static String formatMap(JsonNode map) {
-        Map<String, String> entries = new TreeMap<>();
-        map.properties().forEach(entry -> entries.put(entry.getKey(), entry.getValue().asText()));
+        Map<String, String> entries = new TreeMap<>(ObjectFields.stringMap(map));
         return orNone(
                 entries.entrySet().stream()
                         .map(entry -> entry.getKey() + "=" + entry.getValue())

@@ -1,16 +1,15 @@
 package dev.portolan.api.schema.column;
 
+import static dev.portolan.api.schema.column.TableCells.parseTime;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.util.Optional;
 
 /** The computed table cells of Deployments, StatefulSets, Jobs and the other workload kinds. */
 final class WorkloadColumns {
@@ -56,15 +55,5 @@ final class WorkloadColumns {
                                 start, parseTime(job.at("status", "completionTime")).orElse(now)))
                 .map(duration -> TextNode.valueOf(TableCells.formatDuration(duration)))
                 .orElse(TextNode.valueOf(""));
-    }
-
-    private static Optional<Instant> parseTime(JsonNode time) {
-        try {
-            return time.isTextual()
-                    ? Optional.of(OffsetDateTime.parse(time.asText()).toInstant())
-                    : Optional.empty();
-        } catch (DateTimeException e) {
-            return Optional.empty();
-        }
     }
 }
