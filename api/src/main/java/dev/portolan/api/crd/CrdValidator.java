@@ -8,6 +8,7 @@ import dev.portolan.api.schema.structural.FieldErrors;
 import dev.portolan.api.schema.structural.StringFormats;
 import dev.portolan.api.schema.structural.ValuePath;
 import dev.portolan.api.validation.AdmissionCheck;
+import dev.portolan.api.validation.TextFormat;
 import dev.portolan.model.resource.Document;
 
 import java.util.HashSet;
@@ -92,7 +93,7 @@ public final class CrdValidator {
         ValuePath path = SPEC.field("group");
         if (group.asText().isEmpty()) {
             errors.required(path, "");
-        } else if (!StringFormats.isSubdomain(group.asText())) {
+        } else if (!TextFormat.SUBDOMAIN.matches(group.asText())) {
             errors.invalid(path, group, "must be a lowercase RFC 1123 subdomain");
         } else if (!group.asText().contains(".")) {
             errors.invalid(path, group, "should be a domain with at least one dot");

@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** The formats of names, paths and addresses. The rule tables name them in camel case. */
-enum TextFormat {
+public enum TextFormat {
     DNS_LABEL(
             matching(63, "[a-z0-9]([-a-z0-9]*[a-z0-9])?"),
             "a lowercase RFC 1123 label must consist of at most 63 lower case alphanumeric"
@@ -97,7 +97,7 @@ enum TextFormat {
                 .findFirst();
     }
 
-    boolean matches(String text) {
+    public boolean matches(String text) {
         return test.test(text);
     }
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.schema.SchemaValidator;
 import dev.portolan.api.schema.ServedKind;
+import dev.portolan.api.validation.TextFormat;
 import dev.portolan.model.resource.LabelSyntax;
 import dev.portolan.model.resource.ResourceType;
 
@@ -12,18 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /** The validator of an object's name, labels and annotations. */
 final class MetadataValidator {
-    private static final int MAX_SUBDOMAIN_LENGTH = 253;
-    private static final int MAX_DNS_LABEL_LENGTH = 63;
     private static final int MAX_RBAC_NAME_LENGTH = 1024;
     private static final int MAX_ANNOTATIONS_BYTES = 256 * 1024;
-
-    private static final Pattern DNS_SUBDOMAIN =
-            Pattern.compile("[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*");
-    private static final Pattern DNS_LABEL = Pattern.compile("[a-z0-9]([-a-z0-9]*[a-z0-9])?");
 
     /** Types whose names appear in DNS names or label values, and must therefore be DNS labels. */
     private static final Set<ResourceType> DNS_LABEL_NAMED_TYPES =
@@ -86,10 +80,10 @@ final class MetadataValidator {
                 causes.add(invalid("metadata.name", name, "must not contain '/' or '%'"));
             }
         } else if (DNS_LABEL_NAMED_TYPES.contains(kind.type())) {
-            if (name.length() > MAX_DNS_LABEL_LENGTH || !DNS_LABEL.matcher(name).matches()) {
+            if (!TextFormat.DNS_LABEL.matches(name)) {
                 causes.add(invalid("metadata.name", name, DNS_LABEL_RULE));
             }
-        } else if (name.length() > MAX_SUBDOMAIN_LENGTH || !DNS_SUBDOMAIN.matcher(name).matches()) {
+        } else if (!TextFormat.SUBDOMAIN.matches(name)) {
             causes.add(invalid("metadata.name", name, SUBDOMAIN_RULE));
         }
     }

@@ -29,12 +29,10 @@ public final class StringFormats {
     private static final int MAX_LENGTH = 8192;
 
     private static final int MAX_NAME_LENGTH = 32;
-    private static final String LABEL = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
     private static final String HEX = "[0-9a-fA-F]";
     private static final String BYTE = "\\s*(0|[1-9]\\d?|1\\d\\d|2[0-4]\\d|25[0-5])\\s*";
     private static final String HOST_PART = "[a-zA-Z0-9\\p{S}\\p{L}]";
     private static final Predicate<String> DNS_1035_LABEL = regex(63, "[a-z]([-a-z0-9]*[a-z0-9])?");
-    private static final Predicate<String> SUBDOMAIN = regex(253, LABEL + "(\\." + LABEL + ")*");
     private static final Predicate<String> DATE = regex("\\d{4}-\\d\\d-\\d\\d");
     private static final Predicate<String> TIME =
             regex("(?i)t([01]\\d|2[0-3]):[0-5]\\d:[0-5]\\d(.\\d+)?(z|[+-]\\d\\d:\\d\\d)");
@@ -102,10 +100,6 @@ public final class StringFormats {
 
     public static boolean isKind(String text) {
         return isLabel(text.toLowerCase(Locale.ROOT));
-    }
-
-    public static boolean isSubdomain(String text) {
-        return SUBDOMAIN.test(text);
     }
 
     private static Predicate<String> regex(String expression) {
