@@ -1,5 +1,7 @@
 package dev.portolan.api.protocol;
 
+import static dev.portolan.api.protocol.ResponseJson.putUnlessEmpty;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -96,11 +98,5 @@ public record FailureStatus(
                         new ApiResponse.Header(
                                 "Retry-After", Integer.toString(retryAfterSeconds.getAsInt())))
                 : response;
-    }
-
-    private static void putUnlessEmpty(ObjectNode node, String field, String value) {
-        if (!value.isEmpty()) {
-            node.put(field, value);
-        }
     }
 }

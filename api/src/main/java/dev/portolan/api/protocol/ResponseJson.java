@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Revision;
+import java.util.List;
 
 /** Builders for the JSON trees of responses. Stored objects are rendered as shallow copies. */
 public final class ResponseJson {
@@ -42,6 +43,20 @@ public final class ResponseJson {
         root.put("apiVersion", apiVersion);
         root.putObject("metadata");
         return root;
+    }
+
+    /** Sets a field unless its value is empty, like Go's {@code omitempty}. */
+    public static void putUnlessEmpty(ObjectNode object, String field, String value) {
+        if (!value.isEmpty()) {
+            object.put(field, value);
+        }
+    }
+
+    /** Sets a field to an array of strings, unless there are none. */
+    public static void putUnlessEmpty(ObjectNode object, String field, List<String> values) {
+        if (!values.isEmpty()) {
+            values.forEach(object.putArray(field)::add);
+        }
     }
 
     /** Serializes a tree as UTF-8 JSON. */

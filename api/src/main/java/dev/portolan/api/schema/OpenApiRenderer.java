@@ -62,9 +62,7 @@ final class OpenApiRenderer {
                 schemas.put(ref.name(), JsonNodeFactory.instance.objectNode());
                 ObjectNode schema = writer.write(definition(ref));
                 String description = KubernetesSchemas.description(ref.name());
-                if (!description.isEmpty()) {
-                    schema.put("description", description);
-                }
+                ResponseJson.putUnlessEmpty(schema, "description", description);
                 schemas.put(ref.name(), schema);
             }
         }

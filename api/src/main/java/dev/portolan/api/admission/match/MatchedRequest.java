@@ -1,5 +1,7 @@
 package dev.portolan.api.admission.match;
 
+import static dev.portolan.api.protocol.ResponseJson.putUnlessEmpty;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -95,12 +97,6 @@ public final class MatchedRequest {
                 .put("group", resource.group())
                 .put("version", resource.version())
                 .put("resource", resource.plural());
-    }
-
-    private static void putUnlessEmpty(ObjectNode json, String field, String value) {
-        if (!value.isEmpty()) {
-            json.put(field, value);
-        }
     }
 
     /**

@@ -39,9 +39,7 @@ final class AggregatedDiscovery {
     private static ObjectNode group(KindRegistry kinds, String group) {
         ObjectNode item = ResponseJson.newObject();
         ObjectNode metadata = item.putObject("metadata");
-        if (!group.isEmpty()) {
-            metadata.put("name", group);
-        }
+        ResponseJson.putUnlessEmpty(metadata, "name", group);
         metadata.putNull("creationTimestamp");
         ArrayNode versions = item.putArray("versions");
         for (String version : kinds.versions(group)) {
@@ -59,12 +57,8 @@ final class AggregatedDiscovery {
         resource.put("scope", kind.namespaced() ? "Namespaced" : "Cluster");
         resource.put("singularResource", kind.names().singular());
         DiscoveryVerbs.of(kind).forEach(resource.putArray("verbs")::add);
-        if (!kind.names().shortNames().isEmpty()) {
-            kind.names().shortNames().forEach(resource.putArray("shortNames")::add);
-        }
-        if (!kind.names().categories().isEmpty()) {
-            kind.names().categories().forEach(resource.putArray("categories")::add);
-        }
+        ResponseJson.putUnlessEmpty(resource, "shortNames", kind.names().shortNames());
+        ResponseJson.putUnlessEmpty(resource, "categories", kind.names().categories());
         ArrayNode subresources = ResponseJson.newObject().arrayNode();
         if (kind.scale().isPresent()) {
             subresources.add(subresource("scale", responseKind("autoscaling", "v1", "Scale")));

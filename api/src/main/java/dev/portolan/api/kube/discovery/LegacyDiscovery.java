@@ -54,12 +54,8 @@ final class LegacyDiscovery {
                     addResource(
                             resources, kind.plural(), kind, kind.kind(), DiscoveryVerbs.of(kind));
             resource.put("singularName", kind.names().singular());
-            if (!kind.names().shortNames().isEmpty()) {
-                kind.names().shortNames().forEach(resource.putArray("shortNames")::add);
-            }
-            if (!kind.names().categories().isEmpty()) {
-                kind.names().categories().forEach(resource.putArray("categories")::add);
-            }
+            ResponseJson.putUnlessEmpty(resource, "shortNames", kind.names().shortNames());
+            ResponseJson.putUnlessEmpty(resource, "categories", kind.names().categories());
             if (kind.scale().isPresent()) {
                 addResource(
                                 resources,

@@ -220,9 +220,7 @@ public final class TokenHandler {
                     .set("audiences", Json.array(verified.get().audiences()));
             user.put("username", verified.get().identity().user())
                     .set("groups", Json.array(verified.get().identity().groups()));
-            if (!verified.get().uid().isEmpty()) {
-                user.put("uid", verified.get().uid());
-            }
+            ResponseJson.putUnlessEmpty(user, "uid", verified.get().uid());
         }
         return ApiResponse.json(201, review);
     }

@@ -205,9 +205,7 @@ final class DeleteHandler {
         status.put("status", "Success");
         ObjectNode details = status.putObject("details");
         details.put("name", removed.key().name());
-        if (!removed.key().type().group().isEmpty()) {
-            details.put("group", removed.key().type().group());
-        }
+        ResponseJson.putUnlessEmpty(details, "group", removed.key().type().group());
         details.put("kind", removed.key().type().plural());
         details.put("uid", removed.content().uid());
         return status;

@@ -1,5 +1,7 @@
 package dev.portolan.compat.kubefed.sync;
 
+import static dev.portolan.api.protocol.ResponseJson.putUnlessEmpty;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -180,11 +182,5 @@ record Propagation(String reason, String message, Map<String, String> clusters) 
             condition.put("lastUpdateTime", now.truncatedTo(ChronoUnit.SECONDS).toString());
         }
         return status;
-    }
-
-    private static void putUnlessEmpty(ObjectNode object, String field, String value) {
-        if (!value.isEmpty()) {
-            object.put(field, value);
-        }
     }
 }
