@@ -191,9 +191,6 @@ public final class DefaultRoles {
     }
 
     private static ObjectNode newRbacObject(String kind) {
-        return Json.mapper()
-                .createObjectNode()
-                .put("apiVersion", ResourceType.ROLES.group() + "/v1")
-                .put("kind", kind);
+        return Json.object(ResourceType.ROLES.group() + "/v1", kind);
     }
 }

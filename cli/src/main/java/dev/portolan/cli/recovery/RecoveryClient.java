@@ -123,10 +123,7 @@ public final class RecoveryClient {
     /** Creates an operation with a generated name. */
     RecoveryOperation create(Namespace namespace, RecoveryOperation.Spec spec) {
         ObjectNode object =
-                Json.mapper()
-                        .createObjectNode()
-                        .put("apiVersion", ResourceType.PORTOLAN_GROUP + "/v1alpha1")
-                        .put("kind", RecoveryOperation.KIND);
+                Json.object(ResourceType.PORTOLAN_GROUP + "/v1alpha1", RecoveryOperation.KIND);
         object.putObject("metadata")
                 .put(
                         "generateName",

@@ -8,6 +8,7 @@ import dev.portolan.members.connect.MemberApi;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.cluster.AgentStatus;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
@@ -40,7 +41,7 @@ public final class KubernetesAgentApi implements MemberAgentApi {
 
     @Override
     public void renewHeartbeat(Instant now) {
-        ObjectNode lease = newObject("coordination.k8s.io/v1", "Lease", AgentObjects.HEARTBEAT);
+        ObjectNode lease = ObjectSkeleton.of("coordination.k8s.io/v1", "Lease", AgentObjects.HEARTBEAT);
         lease.withObject("/spec")
                 .put("holderIdentity", "portolan-agent")
                 .put("leaseDurationSeconds", LEASE_SECONDS)
@@ -82,7 +83,7 @@ public final class KubernetesAgentApi implements MemberAgentApi {
 
     @Override
     public void writeReport(AgentReport report) {
-        ObjectNode object = newObject("v1", "ConfigMap", AgentObjects.REPORT);
+        ObjectNode object = ObjectSkeleton.of("v1", "ConfigMap", AgentObjects.REPORT);
         object.withObject("/data")
                 .put(AgentObjects.LATENCY_KEY, Json.array(report.latency()).toString())
                 .put(AgentObjects.UNREACHABLE_KEY, Json.array(report.unreachable()).toString());
@@ -94,7 +95,7 @@ public final class KubernetesAgentApi implements MemberAgentApi {
      * results.
      */
     void writeStatus(AgentStatus status) {
-        ObjectNode object = newObject("v1", "ConfigMap", AgentObjects.REPORT);
+        ObjectNode object = ObjectSkeleton.of("v1", "ConfigMap", AgentObjects.REPORT);
         object.withObject("/data").put(AgentObjects.STATUS_KEY, Json.tree(status).toString());
         apply("api/v1", AgentObjects.REPORT, object, FIELD_MANAGER + "-status");
     }
@@ -121,14 +122,6 @@ public final class KubernetesAgentApi implements MemberAgentApi {
                 + key.type().plural()
                 + "/"
                 + key.name();
-    }
-
-    private static ObjectNode newObject(String apiVersion, String kind, ResourceKey key) {
-        ObjectNode object = Json.object(apiVersion, kind);
-        object.withObject("/metadata")
-                .put("namespace", key.namespace().name())
-                .put("name", key.name());
-        return object;
     }
 
     /** Formats a Kubernetes MicroTime, which always has six fractional digits. */

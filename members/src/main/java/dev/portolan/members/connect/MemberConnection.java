@@ -4,6 +4,7 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
@@ -338,8 +339,7 @@ public final class MemberConnection implements AutoCloseable {
             return;
         }
         if (read("api/v1/namespaces/" + namespace, "get namespace " + namespace).isEmpty()) {
-            var content = Json.object("v1", "Namespace");
-            content.withObject("/metadata").put("name", namespace.name());
+            var content = ObjectSkeleton.of("v1", "Namespace", Namespace.NONE, namespace.name());
             if (namespace.equals(Namespace.SYSTEM)) {
                 // A member may be registered without a join. An unjoin removes only what has this
                 // label.

@@ -2,8 +2,8 @@ package dev.portolan.members.connect;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
 
 import java.util.List;
@@ -15,11 +15,7 @@ import java.util.stream.Stream;
 public record SecretData(Document secret) {
     /** Returns a new Secret with these values. */
     public static Document create(ResourceKey key, Map<String, String> values) {
-        ObjectNode empty = Json.object("v1", "Secret");
-        empty.putObject("metadata")
-                .put("name", key.name())
-                .put("namespace", key.namespace().name());
-        return new SecretData(Document.wrap(empty)).with(values);
+        return new SecretData(Document.wrap(ObjectSkeleton.of("v1", "Secret", key))).with(values);
     }
 
     /** Returns {@code Secret NAMESPACE/NAME}, for error messages. */

@@ -8,8 +8,8 @@ import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.net.HostPort;
 import dev.portolan.model.net.TlsIdentity;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
@@ -124,10 +124,7 @@ public final class LeaderRelay {
     }
 
     private boolean write(HostPort address) {
-        ObjectNode lease = Json.object("coordination.k8s.io/v1", "Lease");
-        lease.putObject("metadata")
-                .put("name", LEASE.name())
-                .put("namespace", LEASE.namespace().name());
+        ObjectNode lease = ObjectSkeleton.of("coordination.k8s.io/v1", "Lease", LEASE);
         lease.putObject("spec").put("holderIdentity", address.toString());
         Optional<StoredObject> existing = store.get(LEASE, ReadConsistency.LOCAL);
         return store.write(Write.createOrUpdate(LEASE, Document.wrap(lease), existing))
