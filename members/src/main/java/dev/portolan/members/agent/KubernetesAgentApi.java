@@ -13,11 +13,13 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
 
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +29,10 @@ public final class KubernetesAgentApi implements MemberAgentApi {
     private static final Logger LOG = LoggerFactory.getLogger(KubernetesAgentApi.class);
     private static final String FIELD_MANAGER = "portolan-agent";
     private static final int LEASE_SECONDS = 30;
+
+    /** The format of a Kubernetes MicroTime, which always has six fractional digits. */
+    private static final DateTimeFormatter MICRO_TIME =
+            new DateTimeFormatterBuilder().appendInstant(6).toFormatter(Locale.ROOT);
 
     private final ClusterName self;
     private final MemberApi api;
@@ -45,7 +51,7 @@ public final class KubernetesAgentApi implements MemberAgentApi {
         lease.withObject("/spec")
                 .put("holderIdentity", "portolan-agent")
                 .put("leaseDurationSeconds", LEASE_SECONDS)
-                .put("renewTime", formatMicroTime(now));
+                .put("renewTime", MICRO_TIME.format(now));
         apply("apis/coordination.k8s.io/v1", AgentObjects.HEARTBEAT, lease, FIELD_MANAGER);
     }
 
@@ -122,13 +128,5 @@ public final class KubernetesAgentApi implements MemberAgentApi {
                 + key.type().plural()
                 + "/"
                 + key.name();
-    }
-
-    /** Formats a Kubernetes MicroTime, which always has six fractional digits. */
-    private static String formatMicroTime(Instant now) {
-        Instant micros = now.truncatedTo(ChronoUnit.MICROS);
-        return java.time.format.DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'")
-                .withZone(java.time.ZoneOffset.UTC)
-                .format(micros);
     }
 }
