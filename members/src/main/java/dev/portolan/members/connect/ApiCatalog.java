@@ -2,6 +2,7 @@ package dev.portolan.members.connect;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 
@@ -41,6 +42,11 @@ public record ApiCatalog(List<Resource> resources) {
     public record Resource(ResourceType type, String version, String kind, boolean namespaced) {
         public String apiVersion() {
             return type.group().isEmpty() ? version : type.group() + "/" + version;
+        }
+
+        /** Sets apiVersion and kind, which list items lack. Takes ownership of {@code object}. */
+        public Document withKind(ObjectNode object) {
+            return Document.wrap(object.put("apiVersion", apiVersion()).put("kind", kind));
         }
 
         /** Returns the URL path of an object, or of the collection if {@code name} is empty. */

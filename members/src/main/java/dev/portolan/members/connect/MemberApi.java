@@ -1,7 +1,6 @@
 package dev.portolan.members.connect;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Throwables;
 
 import dev.portolan.model.cluster.ClusterName;
@@ -145,11 +144,8 @@ public final class MemberApi {
                             ? ""
                             : "&continue="
                                     + URLEncoder.encode(continueToken, StandardCharsets.UTF_8);
-            Response page = get(path + "?limit=500" + query + next);
-            if (!page.isSuccess()) {
-                throw refused("list " + resource.type(), page);
-            }
-            bytes += page.body().treeBytes();
+            Document page = body(get(path + "?limit=500" + query + next), "list " + resource.type());
+            bytes += page.treeBytes();
             if (bytes > MemberClientFactory.MEMORY_PER_MEMBER_BYTES) {
                 throw MemberException.refused(
                         member,
@@ -158,15 +154,10 @@ public final class MemberApi {
                                 + " exceeds the member's share of memory; raise the Java heap"
                                 + " size");
             }
-            for (JsonNode item : page.body().items("items")) {
-                items.add(
-                        Document.copyOf((ObjectNode) item)
-                                .edit(root -> {
-                                    root.put("apiVersion", resource.apiVersion());
-                                    root.put("kind", resource.kind());
-                                }));
+            for (JsonNode item : page.items("items")) {
+                items.add(resource.withKind(item.deepCopy()));
             }
-            continueToken = page.body().text("metadata", "continue");
+            continueToken = page.text("metadata", "continue");
         } while (!continueToken.isEmpty());
         return items;
     }
@@ -237,12 +228,14 @@ public final class MemberApi {
 
     /** Returns the body, or empty for a 404. Throws {@link MemberException} for any other error. */
     Optional<Document> bodyIfFound(Response response, String action) {
-        if (response.code() == 404) {
-            return Optional.empty();
-        }
+        return response.code() == 404 ? Optional.empty() : Optional.of(body(response, action));
+    }
+
+    /** Returns the body of a success. Otherwise throws {@link MemberException} with a remedy. */
+    Document body(Response response, String action) {
         if (!response.isSuccess()) {
             throw refused(action, response);
         }
-        return Optional.of(response.body());
+        return response.body();
     }
 }

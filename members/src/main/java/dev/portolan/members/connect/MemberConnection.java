@@ -227,17 +227,9 @@ public final class MemberConnection implements AutoCloseable {
      */
     public void applyStatus(ResourceKey key, Document object) {
         ApiCatalog.Resource resource = resource(key.type());
-        Document observed =
-                object.edit(root -> {
-                    root.put("apiVersion", resource.apiVersion());
-                    root.put("kind", resource.kind());
-                });
-        String action = "apply the status of " + key;
-        MemberApi.Response response =
-                sendStatus(resource.path(key.namespace().name(), key.name()), observed, observed);
-        if (!response.isSuccess()) {
-            throw api.refused(action, response);
-        }
+        Document observed = resource.withKind(object.mutableCopy());
+        String path = resource.path(key.namespace().name(), key.name());
+        var _ = api.body(sendStatus(path, observed, observed), "apply the status of " + key);
     }
 
     /**
@@ -247,13 +239,7 @@ public final class MemberConnection implements AutoCloseable {
     private Document applyStatusSubresource(
             String path, Document object, Document applied, String action) {
         MemberApi.Response response = sendStatus(path, object, applied);
-        if (response.code() == 404) {
-            return applied;
-        }
-        if (!response.isSuccess()) {
-            throw api.refused(action + " (status)", response);
-        }
-        return response.body();
+        return api.bodyIfFound(response, action + " (status)").orElse(applied);
     }
 
     private MemberApi.Response sendStatus(String path, Document object, Document observed) {

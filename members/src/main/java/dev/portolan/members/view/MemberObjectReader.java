@@ -133,11 +133,7 @@ final class MemberObjectReader implements MemberObjectSource {
     private static MemberObject resolve(
             ClusterName member, ResourceType type, ObjectNode object, OwnerChains owners)
             throws InterruptedException {
-        ApiCatalog.Resource resource = resource(type);
-        Document content =
-                Document.wrap(
-                        object.put("apiVersion", resource.apiVersion())
-                                .put("kind", resource.kind()));
+        Document content = resource(type).withKind(object);
         return new MemberObject(member, content, owners.templateOf(content));
     }
 
