@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.security.IssuedCertificate;
+import dev.portolan.members.connect.Base64Text;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
@@ -131,7 +132,7 @@ final class ExecPlugin {
                             "disable-compression"));
             cluster.dataOrFile("certificate-authority")
                     .ifPresent(pem ->
-                            info.put("certificate-authority-data", UserCredentials.base64(pem)));
+                            info.put("certificate-authority-data", Base64Text.encode(pem)));
             for (JsonNode extension : cluster.fields().path("extensions")) {
                 if (extension.path("name").asText().equals("client.authentication.k8s.io/exec")) {
                     info.set("config", extension.path("extension"));

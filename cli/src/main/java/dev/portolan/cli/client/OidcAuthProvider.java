@@ -1,5 +1,6 @@
 package dev.portolan.cli.client;
 
+import dev.portolan.members.connect.Base64Text;
 import dev.portolan.members.connect.KubeconfigReader;
 import dev.portolan.members.connect.KubernetesClientSettings;
 
@@ -79,7 +80,7 @@ final class OidcAuthProvider {
                                 "oidc",
                                 user.fields().at("/auth-provider/config")));
         Optional<String> authority =
-                provider.dataOrFile("idp-certificate-authority").map(UserCredentials::base64);
+                provider.dataOrFile("idp-certificate-authority").map(Base64Text::encode);
         settings.put("idp-certificate-authority-data", authority.orElse(""));
         String expired = settings.get("id-token");
         String problem = "has an expired id-token that could not be refreshed; log in again";

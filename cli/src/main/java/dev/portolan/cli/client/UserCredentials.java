@@ -3,6 +3,7 @@ package dev.portolan.cli.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.portolan.api.security.IssuedCertificate;
+import dev.portolan.members.connect.Base64Text;
 import dev.portolan.model.object.ObjectFields;
 
 import io.fabric8.kubernetes.client.http.BasicBuilder;
@@ -16,7 +17,6 @@ import org.slf4j.LoggerFactory;
 
 import java.net.URLEncoder;
 import java.nio.file.Files;
-import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -89,7 +89,7 @@ final class UserCredentials implements Interceptor {
         if (usesTls && !user.text("username").isEmpty()) {
             headers.set(
                     "authorization",
-                    "Basic " + base64(user.text("username") + ":" + user.text("password")));
+                    "Basic " + Base64Text.encode(user.text("username") + ":" + user.text("password")));
         }
         credential().token().ifPresent(token -> headers.set("authorization", "Bearer " + token));
         Map.of("as", "impersonate-user", "as-uid", "impersonate-uid")
@@ -141,10 +141,6 @@ final class UserCredentials implements Interceptor {
             invalidate();
         }
         return CompletableFuture.completedFuture(false);
-    }
-
-    static String base64(String text) {
-        return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
     }
 
     @Override

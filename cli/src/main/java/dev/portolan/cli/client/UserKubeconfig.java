@@ -3,6 +3,7 @@ package dev.portolan.cli.client;
 import com.fasterxml.jackson.databind.node.MissingNode;
 
 import dev.portolan.api.security.IssuedCertificate;
+import dev.portolan.members.connect.Base64Text;
 import dev.portolan.members.connect.KubeconfigReader;
 import dev.portolan.members.connect.KubeconfigReader.Section;
 import dev.portolan.members.connect.KubernetesClientSettings;
@@ -173,7 +174,7 @@ public final class UserKubeconfig {
                         .withTrustCerts(skipsVerification());
         authority.ifPresent(pem -> {
             var _ = Pem.parseCertificates(cluster.toString(), pem);
-            config.withCaCertData(UserCredentials.base64(pem));
+            config.withCaCertData(Base64Text.encode(pem));
         });
         var settings = new KubernetesClientSettings(config.build());
         settings.intercept("kubeconfig-user", user);

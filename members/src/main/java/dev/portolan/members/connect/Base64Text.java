@@ -7,7 +7,7 @@ import java.util.Base64;
  * Base64 encoding (RFC 4648) of UTF-8 text in Secrets and kubeconfigs. Decoding accepts line
  * breaks.
  */
-final class Base64Text {
+public final class Base64Text {
     private Base64Text() {}
 
     /**
@@ -22,7 +22,7 @@ final class Base64Text {
         }
     }
 
-    static String encode(String text) {
+    public static String encode(String text) {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 }

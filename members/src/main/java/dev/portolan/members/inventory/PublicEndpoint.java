@@ -1,16 +1,15 @@
 package dev.portolan.members.inventory;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.members.connect.Base64Text;
 import dev.portolan.members.connect.MemberAccess;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.net.Pem;
 import dev.portolan.model.resource.Json;
 
-import java.util.Base64;
 import java.util.Optional;
 
 /**
@@ -42,7 +41,7 @@ record PublicEndpoint(String server, Optional<String> authority, Optional<String
         authority.ifPresent(pem ->
                 cluster.put(
                         "certificate-authority-data",
-                        Base64.getEncoder().encodeToString(pem.getBytes(UTF_8))));
+                        Base64Text.encode(pem)));
         serverName.ifPresent(name -> cluster.put("tls-server-name", name));
         cluster.putArray("extensions")
                 .addObject()
