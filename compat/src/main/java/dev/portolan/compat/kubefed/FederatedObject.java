@@ -128,7 +128,7 @@ public final class FederatedObject {
         if (!clusters.isEmpty()) {
             objects.add(policy(template, clusters, rules.toJson()));
         }
-        return new Translation(source, objects, copies, problems);
+        return new Translation(objects, copies, problems);
     }
 
     /** A preference replaces the replica counts of the template and of all overrides. */

@@ -106,7 +106,6 @@ public record FederatedType(String apiVersion, String kind, boolean namespaced, 
     static Translation translate(Document config) {
         FederatedType type = read(config);
         return new Translation(
-                config,
                 byDefault(PREFIX + type.kind).isPresent() ? List.of() : List.of(definition(config)),
                 List.of(),
                 config.text("spec", "statusCollection").equals("Enabled")

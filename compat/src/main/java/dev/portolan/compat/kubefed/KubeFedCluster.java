@@ -69,7 +69,6 @@ public final class KubeFedCluster {
                                     + " mode"));
         }
         return new Translation(
-                source,
                 List.of(credentials(source, context, problems), member(source)),
                 List.of(),
                 problems);

@@ -48,7 +48,6 @@ public final class KubeFedTranslator {
             };
         } catch (DocumentException e) {
             return new Translation(
-                    source,
                     List.of(),
                     List.of(),
                     List.of(new Translation.Problem(e.field(), e.problem(), true)));
@@ -58,7 +57,6 @@ public final class KubeFedTranslator {
     /** Only {@code spec.scope} has an effect, which is on the federated objects beside it. */
     private static Translation translateConfig(Document config) {
         return new Translation(
-                config,
                 List.of(),
                 List.of(),
                 config.at("spec")

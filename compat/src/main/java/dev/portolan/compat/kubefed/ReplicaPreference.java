@@ -73,7 +73,7 @@ record ReplicaPreference(
     static Translation check(Document source) {
         List<Translation.Problem> problems = new ArrayList<>();
         var _ = read(source).memberNames(problems);
-        return new Translation(source, List.of(), List.of(), problems);
+        return new Translation(List.of(), List.of(), problems);
     }
 
     private static ReplicaPreference read(Document source) {

@@ -13,10 +13,9 @@ import java.util.Optional;
  *     CustomResourceDefinition. A template that is placed nowhere has no policy. Empty if a problem
  *     is fatal, and for a ReplicaSchedulingPreference, which is part of its target's policy
  * @param copies the template, and its form in each member that has overrides, for validation
- * @param problems the fields of {@code source} that have no equivalent, or are invalid
+ * @param problems the fields of the source that have no equivalent, or are invalid
  */
-public record Translation(
-        Document source, List<Document> objects, List<Copy> copies, List<Problem> problems) {
+public record Translation(List<Document> objects, List<Copy> copies, List<Problem> problems) {
     public Translation {
         objects = List.copyOf(objects);
         copies = List.copyOf(copies);
