@@ -48,7 +48,7 @@ final class ApplyMerger {
             if (!map.isAtomic() && !empty) {
                 return mergeFields(map, live, config);
             }
-        } else if (!shape.scalar() && list != null) {
+        } else if (list != null) {
             boolean empty = FieldDiffer.hasNoItems(live) && FieldDiffer.hasNoItems(config);
             if (!list.isAtomic() && !empty) {
                 return mergeItems(list, arrayOrEmpty(live), arrayOrEmpty(config));

@@ -72,7 +72,7 @@ final class FieldDiffer {
                 compareFields(map, before, after, path);
                 return false;
             }
-        } else if (!shape.scalar() && list != null) {
+        } else if (list != null) {
             boolean empty = hasNoItems(before) && hasNoItems(after);
             if (!list.isAtomic() && !empty) {
                 compareItems(list, before, after, path);

@@ -38,7 +38,7 @@ final class FieldRemover {
                     ? NullNode.getInstance()
                     : removeFields(map, object, toRemove);
         }
-        if (shape.scalar() || list == null) {
+        if (list == null) {
             return value;
         }
         return list.isAtomic() || !(value instanceof ArrayNode array)

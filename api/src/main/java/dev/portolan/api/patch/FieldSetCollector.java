@@ -31,20 +31,12 @@ final class FieldSetCollector {
         ValueShape shape = ValueShape.of(schema).of(value);
         ObjectSchema map = shape.map();
         ArraySchema list = shape.list();
-        if (map != null) {
-            if (map.isAtomic()) {
-                paths.add(path);
-            } else {
-                visitFields(map, value, path);
-            }
-        } else if (shape.scalar()) {
+        if (map != null && !map.isAtomic()) {
+            visitFields(map, value, path);
+        } else if (map == null && list != null && !list.isAtomic()) {
+            visitItems(list, value, path);
+        } else {
             paths.add(path);
-        } else if (list != null) {
-            if (list.isAtomic()) {
-                paths.add(path);
-            } else {
-                visitItems(list, value, path);
-            }
         }
     }
 
