@@ -77,10 +77,6 @@ public record ApiServerOptions(
         return withCollectsGarbage(true);
     }
 
-    public ApiServerOptions withLivenessCheck(Supplier<Optional<String>> failure) {
-        return withControllerFailure(failure);
-    }
-
     /** Returns a copy that also routes paths starting with {@code prefix} to the handler. */
     public ApiServerOptions withRoute(String prefix, NonResourceRoute.Handler handler) {
         return withAddedRoutes(List.of(new NonResourceRoute(prefix, false, handler)));

@@ -117,7 +117,7 @@ final class ApiWiring {
                         .withGarbageCollection()
                         .withInterceptor(startFederatedView())
                         .withTranslations(KubeFedAdmission::new)
-                        .withLivenessCheck(core.telemetry().controllerPorts().liveness()::failure)
+                        .withControllerFailure(core.telemetry().controllerPorts().liveness()::failure)
                         .withAddedRoutes(PlacementJsonRoutes.of(placements))
                         .withAddedRoutes(
                                 List.of(
