@@ -9,6 +9,7 @@ import dev.portolan.api.schema.structural.StringFormats;
 import dev.portolan.api.schema.structural.ValuePath;
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.api.validation.TextFormat;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 
 import java.util.HashSet;
@@ -265,8 +266,7 @@ public final class CrdValidator {
             errors.invalid(path, stored, "must have at least one stored version");
             return;
         }
-        Set<String> storedNames = new HashSet<>();
-        stored.forEach(name -> storedNames.add(name.asText()));
+        Set<String> storedNames = new HashSet<>(ObjectFields.strings(stored));
         Set<String> declared = new HashSet<>();
         for (JsonNode version : definition.items("spec", "versions")) {
             String name = version.path("name").asText();

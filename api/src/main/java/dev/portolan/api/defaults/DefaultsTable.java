@@ -14,6 +14,7 @@ import dev.portolan.api.schema.Schema.ArraySchema;
 import dev.portolan.api.schema.Schema.ObjectSchema;
 import dev.portolan.api.schema.Schema.Scalar;
 import dev.portolan.api.schema.ServedKind;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.quantity.Quantity;
 
 import java.util.HashMap;
@@ -23,7 +24,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 
 /** The compiler of {@code defaults.yaml}. It compiles each kind once, on first use. Thread-safe. */
 final class DefaultsTable {
@@ -193,9 +193,6 @@ final class DefaultsTable {
     }
 
     private static Set<String> names(String list) {
-        return TABLE.required(list)
-                .valueStream()
-                .map(JsonNode::asText)
-                .collect(Collectors.toUnmodifiableSet());
+        return Set.copyOf(ObjectFields.strings(TABLE.required(list)));
     }
 }

@@ -1,7 +1,5 @@
 package dev.portolan.cli.join;
 
-import com.fasterxml.jackson.databind.JsonNode;
-
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.members.connect.MemberAccess;
@@ -12,6 +10,7 @@ import dev.portolan.members.health.ClusterIdentities;
 import dev.portolan.members.pull.JoinToken;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ConnectionMode;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -270,7 +269,7 @@ public final class MemberJoin {
     }
 
     private String abbreviate(String field) {
-        List<String> values = member.items("spec", field).stream().map(JsonNode::asText).toList();
+        List<String> values = ObjectFields.strings(member.at("spec", field));
         return values.size() > 4
                 ? values.subList(0, 4) + " and " + (values.size() - 4) + " more"
                 : values.toString();

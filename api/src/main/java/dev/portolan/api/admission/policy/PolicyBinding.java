@@ -3,6 +3,7 @@ package dev.portolan.api.admission.policy;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.api.admission.match.RequestMatcher;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.policy.LabelSelector;
 import dev.portolan.model.resource.Document;
 
@@ -34,7 +35,7 @@ public record PolicyBinding(
                 binding.name(),
                 binding.text("spec", "policyName"),
                 RequestMatcher.ofMatchResources(binding.at("spec", "matchResources")),
-                binding.items("spec", "validationActions").stream().map(JsonNode::asText).toList(),
+                ObjectFields.strings(binding.at("spec", "validationActions")),
                 Optional.of(binding.at("spec", "paramRef"))
                         .filter(JsonNode::isObject)
                         .map(ref ->

@@ -16,6 +16,7 @@ import dev.portolan.api.security.RequestAuthenticator;
 import dev.portolan.api.security.ServiceAccountTokens;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.access.AccessRequest;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
@@ -152,7 +153,7 @@ public final class TokenHandler {
         }
         return audiences.isEmpty()
                 ? List.of(ServiceAccountTokens.API_AUDIENCE)
-                : audiences.valueStream().map(JsonNode::asText).toList();
+                : ObjectFields.strings(audiences);
     }
 
     private StoredObject boundObject(StoredObject account, JsonNode reference) {

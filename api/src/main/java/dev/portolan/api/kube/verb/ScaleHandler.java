@@ -11,6 +11,7 @@ import dev.portolan.api.protocol.ResponseJson;
 import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.schema.VersionConversion;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.StoredObject;
 
@@ -159,12 +160,7 @@ final class ScaleHandler {
 
     private static String expressionText(JsonNode expression) {
         String key = expression.path("key").asText();
-        String values =
-                expression
-                        .path("values")
-                        .valueStream()
-                        .map(JsonNode::asText)
-                        .collect(Collectors.joining(","));
+        String values = String.join(",", ObjectFields.strings(expression.path("values")));
         return switch (expression.path("operator").asText()) {
             case "In" -> key + " in (" + values + ")";
             case "NotIn" -> key + " notin (" + values + ")";
