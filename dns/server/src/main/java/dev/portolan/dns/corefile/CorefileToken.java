@@ -7,6 +7,11 @@ package dev.portolan.dns.corefile;
  * @param line the 1-based line on which the token starts
  */
 public record CorefileToken(String file, int line, String text) {
+    /** Returns an exception that points to this token's file and line. */
+    public CorefileException error(String message) {
+        return new CorefileException(CorefileProblem.at(this, message));
+    }
+
     CorefileToken withText(String newText) {
         return newText.equals(text) ? this : new CorefileToken(file, line, newText);
     }

@@ -50,14 +50,14 @@ public record Directive(CorefileToken name, List<CorefileToken> args, List<Direc
         return error("Wrong argument count or unexpected line ending after '" + last.text() + "'");
     }
 
-    /** Returns an exception for a property that this directive does not support. */
-    public CorefileException unknownProperty(Directive property) {
-        return property.error("unknown property '" + property.keyword() + "'");
+    /** Returns an exception for a line that its enclosing directive does not support. */
+    public CorefileException unknownProperty() {
+        return error("unknown property '" + keyword() + "'");
     }
 
     /** Returns an exception that points to this directive's file and line. */
     public CorefileException error(String message) {
-        return new CorefileException(CorefileProblem.at(name, message));
+        return name.error(message);
     }
 
     /**

@@ -5,7 +5,6 @@ import com.google.re2j.PatternSyntaxException;
 
 import dev.portolan.discovery.client.Cidr;
 import dev.portolan.dns.corefile.CorefileException;
-import dev.portolan.dns.corefile.CorefileProblem;
 import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.corefile.Directive;
 import dev.portolan.model.net.HostPort;
@@ -31,7 +30,7 @@ public final class DirectiveArguments {
         try {
             return parser.apply(token.text());
         } catch (IllegalArgumentException e) {
-            throw error(token, String.valueOf(e.getMessage()));
+            throw token.error(String.valueOf(e.getMessage()));
         }
     }
 
@@ -67,9 +66,9 @@ public final class DirectiveArguments {
                 return number;
             }
         } catch (NumberFormatException e) {
-            throw error(token, "\"" + token.text() + "\" is not a whole number");
+            throw token.error("\"" + token.text() + "\" is not a whole number");
         }
-        throw error(token, token.text() + " must be between " + min + " and " + max);
+        throw token.error(token.text() + " must be between " + min + " and " + max);
     }
 
     /** Parses the only argument of a line as a whole number within inclusive bounds. */
@@ -88,10 +87,10 @@ public final class DirectiveArguments {
             try {
                 return Cidr.parse(text);
             } catch (IllegalArgumentException e) {
-                throw error(token, "illegal CIDR notation \"" + text + "\"");
+                throw token.error("illegal CIDR notation \"" + text + "\"");
             }
         }
-        throw error(token, "illegal CIDR notation \"" + text + "\"");
+        throw token.error("illegal CIDR notation \"" + text + "\"");
     }
 
     /**
@@ -107,9 +106,7 @@ public final class DirectiveArguments {
                     ? new InetSocketAddress(address.port())
                     : new InetSocketAddress(address.host(), address.port());
         } catch (IllegalArgumentException e) {
-            throw error(
-                    token,
-                    "\""
+            throw token.error("\""
                             + text
                             + "\" is not an address to listen on such as :8080 or 127.0.0.1:8080");
         }
@@ -119,21 +116,15 @@ public final class DirectiveArguments {
     public static Pattern pattern(CorefileToken token) {
         String text = token.text();
         if (text.length() > MAX_PATTERN_LENGTH) {
-            throw error(
-                    token,
-                    "the regular expression is longer than " + MAX_PATTERN_LENGTH + " characters");
+            throw token.error("the regular expression is longer than " + MAX_PATTERN_LENGTH + " characters");
         }
         if (text.indexOf(REPLACEMENT_CHARACTER) >= 0) {
-            throw error(token, "\"" + text + "\" is not valid UTF-8");
+            throw token.error("\"" + text + "\" is not valid UTF-8");
         }
         try {
             return Pattern.compile(text);
         } catch (PatternSyntaxException e) {
-            throw error(token, "\"" + text + "\" is not a regular expression: " + e.getMessage());
+            throw token.error("\"" + text + "\" is not a regular expression: " + e.getMessage());
         }
-    }
-
-    public static CorefileException error(CorefileToken token, String message) {
-        return new CorefileException(CorefileProblem.at(token, message));
     }
 }

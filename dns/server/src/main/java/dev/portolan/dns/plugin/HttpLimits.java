@@ -27,7 +27,7 @@ public record HttpLimits(int maxConnections, int maxStreams) {
             directive.requireNoArgs();
             for (Directive line : directive.block()) {
                 if (!properties.contains(line.keyword())) {
-                    throw directive.unknownProperty(line);
+                    throw line.unknownProperty();
                 }
                 int number = parseLimit(line);
                 if (!seen.add(line.keyword())) {

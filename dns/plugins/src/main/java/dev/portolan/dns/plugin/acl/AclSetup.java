@@ -48,12 +48,10 @@ public final class AclSetup implements PluginSetup {
                 end++;
             }
             if (!isSectionKeyword(section)) {
-                throw DirectiveArguments.error(
-                        section, "unexpected token '" + section.text() + "'; expect 'type | net'");
+                throw section.error("unexpected token '" + section.text() + "'; expect 'type | net'");
             }
             if (end == start + 1) {
-                throw DirectiveArguments.error(
-                        section, "no token specified in '" + section.text() + "' section");
+                throw section.error("no token specified in '" + section.text() + "' section");
             }
             List<CorefileToken> tokens = line.args().subList(start + 1, end);
             (section.text().equalsIgnoreCase("type") ? types : networks).addAll(tokens);
@@ -88,8 +86,7 @@ public final class AclSetup implements PluginSetup {
             }
             int type = Type.value(token.text());
             if (type < 0 || !Type.string(type).equals(token.text())) {
-                throw DirectiveArguments.error(
-                        token, "unexpected token '" + token.text() + "'; expect legal QTYPE");
+                throw token.error("unexpected token '" + token.text() + "'; expect legal QTYPE");
             }
             types.set(type);
         }

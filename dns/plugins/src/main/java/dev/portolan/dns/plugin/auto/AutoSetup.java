@@ -54,7 +54,7 @@ public final class AutoSetup implements PluginSetup {
                 // Accepted and ignored, as in CoreDNS: this server always resolves CNAME targets
                 // itself.
                 case "upstream" -> {}
-                default -> throw directive.unknownProperty(line);
+                default -> throw line.unknownProperty();
             }
         }
         if (path.isEmpty()) {
@@ -81,13 +81,11 @@ public final class AutoSetup implements PluginSetup {
         try {
             Pattern compiled = Pattern.compile(pattern.text());
             if (compiled.matcher("").groupCount() == 0) {
-                throw DirectiveArguments.error(
-                        pattern,
-                        "\"" + pattern.text() + "\" needs a capturing group, as in db\\.(.*)");
+                throw pattern.error("\"" + pattern.text() + "\" needs a capturing group, as in db\\.(.*)");
             }
             return new ZoneFilePattern(compiled, origin.text());
         } catch (PatternSyntaxException e) {
-            throw DirectiveArguments.error(pattern, String.valueOf(e.getMessage()));
+            throw pattern.error(String.valueOf(e.getMessage()));
         }
     }
 }

@@ -32,7 +32,7 @@ public final class AutopathSetup implements PluginSetup {
             throw directive.error("no resolv-conf specified");
         }
         if (!directive.block().isEmpty()) {
-            throw directive.unknownProperty(directive.block().getFirst());
+            throw directive.block().getFirst().unknownProperty();
         }
         List<DomainName> zones = input.zonesOrBlock(args.subList(0, args.size() - 1));
         String source = args.getLast().text();

@@ -2,7 +2,6 @@ package dev.portolan.dns.plugin.bind;
 
 import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.IpLiteral;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
@@ -35,7 +34,7 @@ public final class BindSetup implements PluginSetup {
             List<String> selected = resolveAddresses(directive.args());
             for (Directive line : directive.block()) {
                 if (!line.keyword().equals("except")) {
-                    throw directive.unknownProperty(line);
+                    throw line.unknownProperty();
                 }
                 if (line.args().isEmpty()) {
                     throw line.error("at least one address or interface must be given to except");
@@ -71,13 +70,12 @@ public final class BindSetup implements PluginSetup {
                         .toList();
             }
         } catch (SocketException e) {
-            throw DirectiveArguments.error(
-                    token, "cannot read the addresses of " + token.text() + ": " + e);
+            throw token.error("cannot read the addresses of " + token.text() + ": " + e);
         }
         String problem = "not a valid IP address or interface name: " + token.text();
         return IpLiteral.parse(token.text())
                 .map(address -> List.of(IpLiteral.format(address)))
-                .orElseThrow(() -> DirectiveArguments.error(token, problem));
+                .orElseThrow(() -> token.error(problem));
     }
 
     /** Formats an address. A link-local IPv6 address gets the interface name as its scope. */

@@ -41,7 +41,7 @@ public final class CacheSetup implements PluginSetup {
             zones = zones.subList(1, zones.size());
         }
         for (Directive line : directive.block()) {
-            options.parseLine(directive, line, input);
+            options.parseLine(line, input);
         }
         var plugin =
                 new CachePlugin(
@@ -77,7 +77,7 @@ public final class CacheSetup implements PluginSetup {
          * cache. {@code prefer_positive} lets a stale answer win over a newer negative response.
          * {@code keepttl} serves the original TTL instead of the remaining one.
          */
-        void parseLine(Directive directive, Directive line, SetupInput input) {
+        void parseLine(Directive line, SetupInput input) {
             switch (line.keyword()) {
                 case "success" -> success = parseRetention(line, success);
                 case "denial" -> denial = parseRetention(line, denial);
@@ -96,7 +96,7 @@ public final class CacheSetup implements PluginSetup {
                 case "servfail" -> servfailTtl = parseServfailTtl(line);
                 case "disable" -> disable(line, input);
                 case "keepttl" -> keepTtl = DirectiveArguments.flag(line);
-                default -> throw directive.unknownProperty(line);
+                default -> throw line.unknownProperty();
             }
         }
 
@@ -168,13 +168,11 @@ public final class CacheSetup implements PluginSetup {
     private static int parsePercentage(CorefileToken token) {
         String text = token.text();
         if (!text.matches("[0-9]{1,3}%")) {
-            throw DirectiveArguments.error(
-                    token, "\"" + text + "\" is not a percentage such as 10%");
+            throw token.error("\"" + text + "\" is not a percentage such as 10%");
         }
         int number = Integer.parseInt(text.substring(0, text.length() - 1));
         if (number < 10 || number > 90) {
-            throw DirectiveArguments.error(
-                    token, "percentage should fall in range [10, 90]: " + number);
+            throw token.error("percentage should fall in range [10, 90]: " + number);
         }
         return number;
     }

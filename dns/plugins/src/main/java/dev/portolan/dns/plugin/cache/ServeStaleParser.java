@@ -56,9 +56,7 @@ final class ServeStaleParser {
             case "immediate" -> false;
             case "verify" -> true;
             default ->
-                    throw DirectiveArguments.error(
-                            token,
-                            "invalid value for serve_stale refresh mode: "
+                    throw token.error("invalid value for serve_stale refresh mode: "
                                     + token.text()
                                     + ": use immediate or verify");
         };
@@ -71,9 +69,7 @@ final class ServeStaleParser {
     private static long parseTtl(List<CorefileToken> args, int index) {
         Duration ttl = durationOrZero(args, index);
         if (!ttl.truncatedTo(ChronoUnit.SECONDS).equals(ttl) || ttl.toSeconds() > MAX_TTL_SECONDS) {
-            throw DirectiveArguments.error(
-                    args.get(index),
-                    "serve_stale response TTL must be a whole number of seconds below 2^32");
+            throw args.get(index).error("serve_stale response TTL must be a whole number of seconds below 2^32");
         }
         return ttl.toSeconds();
     }
@@ -81,8 +77,7 @@ final class ServeStaleParser {
     private static Duration parseRecheck(List<CorefileToken> args, int index) {
         Duration recheck = durationOrZero(args, index);
         if (recheck.compareTo(MAX_RECHECK) > 0) {
-            throw DirectiveArguments.error(
-                    args.get(index), "serve_stale failure recheck cannot exceed 5 minutes");
+            throw args.get(index).error("serve_stale failure recheck cannot exceed 5 minutes");
         }
         return recheck;
     }

@@ -31,7 +31,7 @@ public final class Dns64Setup implements PluginSetup {
                                             line.singleToken(), Nat64Prefix::parse);
                     case "translate_all" -> translateAll = true;
                     case "allow_ipv4" -> allowIpv4 = true;
-                    default -> throw directive.unknownProperty(line);
+                    default -> throw line.unknownProperty();
                 }
             }
         }

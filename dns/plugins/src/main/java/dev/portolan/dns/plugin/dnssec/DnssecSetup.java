@@ -30,7 +30,7 @@ public final class DnssecSetup implements PluginSetup {
                 case "key" -> keys.addAll(loadKeys(line, zones, input));
                 case "cache_capacity" ->
                         capacity = DirectiveArguments.integer(line, 0, Integer.MAX_VALUE);
-                default -> throw directive.unknownProperty(line);
+                default -> throw line.unknownProperty();
             }
         }
         if (keys.isEmpty()) {
@@ -46,9 +46,7 @@ public final class DnssecSetup implements PluginSetup {
         List<CorefileToken> args = line.args();
         line.requireMinArgs(2);
         if (!args.getFirst().text().equals("file")) {
-            throw DirectiveArguments.error(
-                    args.getFirst(),
-                    "unsupported key source " + args.getFirst().text() + "; use \"key file\"");
+            throw args.getFirst().error("unsupported key source " + args.getFirst().text() + "; use \"key file\"");
         }
         return args.subList(1, args.size()).stream()
                 .map(token -> loadKey(token, zones, input))
@@ -62,9 +60,7 @@ public final class DnssecSetup implements PluginSetup {
                 DirectiveArguments.parse(token, _ -> SigningKey.read(input.resolvePath(baseName)));
         DomainName owner = DomainName.parse(key.dnskey().getName().toString());
         if (zones.stream().noneMatch(zone -> zone.isWithin(owner))) {
-            throw DirectiveArguments.error(
-                    token,
-                    "key %s (keyid: %d) can not sign any of the zones"
+            throw token.error("key %s (keyid: %d) can not sign any of the zones"
                             .formatted(owner, key.dnskey().getFootprint()));
         }
         return key;

@@ -51,7 +51,7 @@ public final class DnstapSetup implements PluginSetup {
         directive.requireArgs(1, 4);
         boolean full = args.size() > 1;
         if (full && !args.get(1).text().equals("full")) {
-            throw DirectiveArguments.error(args.get(1), "expected 'full' after the socket");
+            throw args.get(1).error("expected 'full' after the socket");
         }
         int bufferMebibytes =
                 args.size() > 2 ? DirectiveArguments.integer(args.get(2), 1, 1024) : 1;
@@ -68,7 +68,7 @@ public final class DnstapSetup implements PluginSetup {
                 case "extra" -> extra = Optional.of(QueryLogFormat.parse(line.singleArg()));
                 case "message_types" -> types = parseTypes(line);
                 case "skipverify" -> verifyCertificate = false;
-                default -> throw directive.unknownProperty(line);
+                default -> throw line.unknownProperty();
             }
         }
         return new DnstapSettings(
@@ -87,13 +87,13 @@ public final class DnstapSetup implements PluginSetup {
         if (!text.startsWith("tcp://") && !text.startsWith("tls://")) {
             String path = text.startsWith("unix://") ? text.substring(7) : text;
             if (path.isEmpty() || path.contains("://")) {
-                throw DirectiveArguments.error(token, invalidSocketMessage(text));
+                throw token.error(invalidSocketMessage(text));
             }
             return new DnstapCollector.UnixSocket(Path.of(path));
         }
         Matcher url = COLLECTOR_URL.matcher(text);
         if (!url.matches() || Integer.parseInt(url.group(4)) > 65_535) {
-            throw DirectiveArguments.error(token, invalidSocketMessage(text));
+            throw token.error(invalidSocketMessage(text));
         }
         String host = url.group(2) == null ? url.group(3) : url.group(2);
         var address = new DnstapCollector.Tcp(host, Integer.parseInt(url.group(4)), bufferBytes);
@@ -115,9 +115,7 @@ public final class DnstapSetup implements PluginSetup {
             try {
                 types.add(Message.Type.valueOf(token.text()));
             } catch (IllegalArgumentException _) {
-                throw DirectiveArguments.error(
-                        token,
-                        "unknown message type "
+                throw token.error("unknown message type "
                                 + token.text()
                                 + "; use CLIENT_QUERY, CLIENT_RESPONSE,"
                                 + " FORWARDER_QUERY or FORWARDER_RESPONSE");

@@ -42,7 +42,7 @@ public final class ErraticSetup implements PluginSetup {
                     }
                     case "truncate" -> truncateEvery = parsePeriod(line, 1);
                     case "large" -> large = true;
-                    default -> throw directive.unknownProperty(line);
+                    default -> throw line.unknownProperty();
                 }
             }
         }

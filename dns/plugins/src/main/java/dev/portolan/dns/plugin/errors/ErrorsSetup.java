@@ -45,7 +45,7 @@ public final class ErrorsSetup implements PluginSetup {
                         consolidators.add(
                                 new ErrorConsolidator(
                                         parseRule(line), log, ErrorsSetup::runAfterDelay));
-                default -> throw directive.unknownProperty(line);
+                default -> throw line.unknownProperty();
             }
         }
         var plugin = new ErrorsPlugin(consolidators, log);
@@ -72,15 +72,12 @@ public final class ErrorsSetup implements PluginSetup {
 
     private static Pattern parsePattern(CorefileToken token) {
         if (token.text().length() > MAX_PATTERN_LENGTH) {
-            throw DirectiveArguments.error(
-                    token,
-                    "regex pattern too long: more than " + MAX_PATTERN_LENGTH + " characters");
+            throw token.error("regex pattern too long: more than " + MAX_PATTERN_LENGTH + " characters");
         }
         try {
             return Pattern.compile(token.text());
         } catch (PatternSyntaxException e) {
-            throw DirectiveArguments.error(
-                    token, "not a regular expression: " + e.getDescription());
+            throw token.error("not a regular expression: " + e.getDescription());
         }
     }
 
@@ -91,8 +88,7 @@ public final class ErrorsSetup implements PluginSetup {
             case "info" -> Level.INFO;
             case "debug" -> Level.DEBUG;
             default ->
-                    throw DirectiveArguments.error(
-                            token, "unknown log level argument in consolidate: " + token.text());
+                    throw token.error("unknown log level argument in consolidate: " + token.text());
         };
     }
 

@@ -79,7 +79,7 @@ public final class FileSetup implements PluginSetup {
                 // Accepted and ignored, as in CoreDNS: this server always resolves CNAME targets
                 // itself.
                 case "upstream" -> {}
-                default -> throw directive.unknownProperty(line);
+                default -> throw line.unknownProperty();
             }
         }
         Path file = input.resolvePath(args.getFirst().text());
@@ -103,11 +103,11 @@ public final class FileSetup implements PluginSetup {
             loader.load();
         } catch (NoSuchFileException e) {
             if (!reloadEnabled) {
-                throw DirectiveArguments.error(token, "no such file: " + loader.file());
+                throw token.error("no such file: " + loader.file());
             }
             log.warn("event=dns-zone-missing zone={} file={}", loader.origin(), loader.file());
         } catch (IOException e) {
-            throw DirectiveArguments.error(token, String.valueOf(e.getMessage()));
+            throw token.error(String.valueOf(e.getMessage()));
         }
     }
 }

@@ -84,7 +84,7 @@ final class ForwardOptionsParser {
             case "resolver" ->
                     throw line.error(
                             line.keyword() + " is not available in Portolan: leave it out");
-            default -> throw directive.unknownProperty(line);
+            default -> throw line.unknownProperty();
         }
     }
 
@@ -180,7 +180,7 @@ final class ForwardOptionsParser {
         for (CorefileToken token : line.args()) {
             int code = Rcode.value(token.text());
             if (code < 0) {
-                throw DirectiveArguments.error(token, token.text() + " is not a valid rcode");
+                throw token.error(token.text() + " is not a valid rcode");
             }
             codes.add(code);
         }

@@ -18,7 +18,7 @@ public final class GeoIpSetup implements PluginSetup {
         boolean useClientSubnet = false;
         for (Directive line : directive.block()) {
             if (!line.keyword().equals("edns-subnet")) {
-                throw directive.unknownProperty(line);
+                throw line.unknownProperty();
             }
             line.requireNoArgs();
             useClientSubnet = true;

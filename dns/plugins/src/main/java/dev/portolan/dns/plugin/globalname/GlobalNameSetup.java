@@ -54,7 +54,7 @@ public final class GlobalNameSetup implements PluginSetup {
                 case "ns" -> nameServers.add(parseNameServer(line));
                 case "spill" -> spillPercent = DirectiveArguments.integer(line, 1, 100);
                 case "fallthrough" -> fallthrough = input.zonesOrAll(line.args());
-                default -> throw directive.unknownProperty(line);
+                default -> throw line.unknownProperty();
             }
         }
         input.context().markFederated();
@@ -80,14 +80,13 @@ public final class GlobalNameSetup implements PluginSetup {
             try {
                 addresses.add(InetAddress.ofLiteral(token.text()).getAddress());
             } catch (IllegalArgumentException e) {
-                throw DirectiveArguments.error(
-                        token, "\"" + token.text() + "\" is not an IP address");
+                throw token.error("\"" + token.text() + "\" is not an IP address");
             }
         }
         try {
             return new GlobalZone.NameServer(DomainName.parse(name.text()), List.copyOf(addresses));
         } catch (IllegalArgumentException e) {
-            throw DirectiveArguments.error(name, "\"" + name.text() + "\" is not a domain name");
+            throw name.error("\"" + name.text() + "\" is not a domain name");
         }
     }
 }

@@ -33,7 +33,7 @@ public final class GrpcSetup implements PluginSetup {
         Directive directive = input.singleDirective();
         var common = new UpstreamOptions(directive, input);
         var options = new OptionsParser(common, input);
-        directive.block().forEach(line -> options.parseLine(directive, line));
+        directive.block().forEach(options::parseLine);
         var plugin = new GrpcPlugin(options.settings(), input.services());
         input.context().addStartupTask(plugin::start);
         return Optional.of(plugin);
@@ -53,7 +53,7 @@ public final class GrpcSetup implements PluginSetup {
             this.input = input;
         }
 
-        void parseLine(Directive directive, Directive line) {
+        void parseLine(Directive line) {
             if (common.parseProperty(line)) {
                 return;
             }
@@ -66,7 +66,7 @@ public final class GrpcSetup implements PluginSetup {
                 case "health_check" ->
                         healthInterval =
                                 DirectiveArguments.positiveDuration(line, line.singleToken());
-                default -> throw directive.unknownProperty(line);
+                default -> throw line.unknownProperty();
             }
         }
 

@@ -2,7 +2,6 @@ package dev.portolan.dns.plugin.header;
 
 import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
@@ -49,9 +48,7 @@ public final class HeaderSetup implements PluginSetup {
                     case "set" -> true;
                     case "clear" -> false;
                     default ->
-                            throw DirectiveArguments.error(
-                                    action,
-                                    "unknown flag action="
+                            throw action.error("unknown flag action="
                                             + action.text()
                                             + ", should be set or clear");
                 };
@@ -67,8 +64,7 @@ public final class HeaderSetup implements PluginSetup {
             case "ra" -> HeaderFlags.RECURSION_AVAILABLE;
             case "rd" -> HeaderFlags.RECURSION_DESIRED;
             default ->
-                    throw DirectiveArguments.error(
-                            token, "unknown/unsupported flag=" + token.text());
+                    throw token.error("unknown/unsupported flag=" + token.text());
         };
     }
 }

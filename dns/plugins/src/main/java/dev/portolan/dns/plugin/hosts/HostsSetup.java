@@ -49,7 +49,7 @@ public final class HostsSetup implements PluginSetup {
                     if (!fallthrough.isEmpty()
                             || line.args().isEmpty()
                             || !startsWithAddress(line)) {
-                        throw directive.unknownProperty(line);
+                        throw line.unknownProperty();
                     }
                     inline.add(line.keyword() + " " + String.join(" ", line.argValues()));
                 }

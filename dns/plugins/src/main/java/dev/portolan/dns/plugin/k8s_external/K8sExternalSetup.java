@@ -36,7 +36,7 @@ public final class K8sExternalSetup implements PluginSetup {
                 case "ttl" -> ttl = DirectiveArguments.integer(line, 0, MAX_TTL_SECONDS);
                 case "headless" -> headless = DirectiveArguments.flag(line);
                 case "fallthrough" -> fallthrough = input.zonesOrAll(line.args());
-                default -> throw directive.unknownProperty(line);
+                default -> throw line.unknownProperty();
             }
         }
         return Optional.of(

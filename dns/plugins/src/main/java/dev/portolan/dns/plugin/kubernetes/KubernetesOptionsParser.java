@@ -55,12 +55,8 @@ final class KubernetesOptionsParser {
         this.zones = zones;
     }
 
-    /**
-     * Parses one option.
-     *
-     * @param directive the enclosing directive, for error messages
-     */
-    void parseLine(Directive directive, Directive line) {
+    /** Parses one option. */
+    void parseLine(Directive line) {
         switch (line.keyword()) {
             case "multicluster" ->
                     clusterSetZones =
@@ -81,7 +77,7 @@ final class KubernetesOptionsParser {
             }
             case "endpoint", "tls", "kubeconfig" -> parseAccess(line);
             case "apiserver_qps", "apiserver_burst", "apiserver_max_inflight" -> parseLimit(line);
-            default -> throw directive.unknownProperty(line);
+            default -> throw line.unknownProperty();
         }
     }
 

@@ -40,9 +40,7 @@ public final class KubernetesSetup implements PluginSetup {
             throw directive.error("non-reverse zone name must be used");
         }
         var options = new KubernetesOptionsParser(input, zones);
-        for (Directive line : directive.block()) {
-            options.parseLine(directive, line);
-        }
+        directive.block().forEach(options::parseLine);
         options.requireConsistent(directive);
 
         var updater = new ClusterIndexUpdater(input.services().clock());

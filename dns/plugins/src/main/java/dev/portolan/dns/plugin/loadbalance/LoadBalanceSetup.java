@@ -42,7 +42,7 @@ public final class LoadBalanceSetup implements PluginSetup {
                     line.requireMinArgs(1);
                     line.args().stream().map(DirectiveArguments::network).forEach(preferred::add);
                 }
-                default -> throw directive.unknownProperty(line);
+                default -> throw line.unknownProperty();
             }
         }
         return Optional.of(

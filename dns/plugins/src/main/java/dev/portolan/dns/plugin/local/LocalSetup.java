@@ -16,7 +16,7 @@ public final class LocalSetup implements PluginSetup {
             directive.requireNoArgs();
             for (Directive line : directive.block()) {
                 if (!line.keyword().equals("localhost_prefix")) {
-                    throw directive.unknownProperty(line);
+                    throw line.unknownProperty();
                 }
                 answersPrefix =
                         switch (line.singleArg()) {

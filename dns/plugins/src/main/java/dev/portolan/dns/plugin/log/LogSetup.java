@@ -2,7 +2,6 @@ package dev.portolan.dns.plugin.log;
 
 import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
@@ -39,7 +38,7 @@ public final class LogSetup implements PluginSetup {
         Set<ReplyClass> classes = EnumSet.noneOf(ReplyClass.class);
         for (Directive line : directive.block()) {
             if (!line.keyword().equals("class")) {
-                throw directive.unknownProperty(line);
+                throw line.unknownProperty();
             }
             line.requireMinArgs(1);
             for (CorefileToken token : line.args()) {
@@ -56,9 +55,7 @@ public final class LogSetup implements PluginSetup {
             case "error" -> ReplyClass.ERROR;
             case "all" -> ReplyClass.ALL;
             default ->
-                    throw DirectiveArguments.error(
-                            token,
-                            "invalid Class: "
+                    throw token.error("invalid Class: "
                                     + token.text().toLowerCase(Locale.ROOT)
                                     + "; use success, denial, error or all");
         };

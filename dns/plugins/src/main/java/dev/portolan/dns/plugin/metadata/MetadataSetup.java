@@ -16,7 +16,7 @@ public final class MetadataSetup implements PluginSetup {
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
         if (!directive.block().isEmpty()) {
-            throw directive.unknownProperty(directive.block().getFirst());
+            throw directive.block().getFirst().unknownProperty();
         }
         input.context().enableMetadata(input.zonesOrBlock(directive.args()));
         return Optional.empty();

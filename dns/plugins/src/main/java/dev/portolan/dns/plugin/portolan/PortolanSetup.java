@@ -99,7 +99,7 @@ public final class PortolanSetup implements PluginSetup {
                         throw line.error(
                                 "kubeconfig is not supported: services come from the control"
                                         + " cluster; remove this line");
-                default -> throw directive.unknownProperty(line);
+                default -> throw line.unknownProperty();
             }
         }
         var settings =

@@ -29,7 +29,7 @@ public final class ReadySetup implements PluginSetup {
         boolean continuously = false;
         for (Directive line : directive.block()) {
             if (!line.keyword().equals("monitor")) {
-                throw directive.unknownProperty(line);
+                throw line.unknownProperty();
             }
             continuously =
                     switch (line.singleArg()) {

@@ -54,8 +54,7 @@ final class EdnsRuleParser {
                 yield new EdnsOptionRewrite(action, EdnsOption.CLIENT_SUBNET, data, reverts);
             }
             default ->
-                    throw DirectiveArguments.error(
-                            kind, "invalid rule type \"" + kind.text() + "\"");
+                    throw kind.error("invalid rule type \"" + kind.text() + "\"");
         };
     }
 
@@ -64,8 +63,7 @@ final class EdnsRuleParser {
                 .filter(action -> action.name().equalsIgnoreCase(token.text()))
                 .findAny()
                 .orElseThrow(() ->
-                        DirectiveArguments.error(
-                                token, "invalid action: \"" + token.text() + "\""));
+                        token.error("invalid action: \"" + token.text() + "\""));
     }
 
     /** Parses a decimal code, or a hexadecimal one prefixed with {@code 0x}. */
@@ -76,11 +74,9 @@ final class EdnsRuleParser {
                 return code;
             }
         } catch (NumberFormatException e) {
-            throw DirectiveArguments.error(
-                    token, "\"" + token.text() + "\" is not an EDNS option code (0 to 65535)");
+            throw token.error("\"" + token.text() + "\" is not an EDNS option code (0 to 65535)");
         }
-        throw DirectiveArguments.error(
-                token, "\"" + token.text() + "\" is not an EDNS option code (0 to 65535)");
+        throw token.error("\"" + token.text() + "\" is not an EDNS option code (0 to 65535)");
     }
 
     /** Parses literal text, hexadecimal bytes prefixed with {@code 0x}, or a variable in braces. */
@@ -89,7 +85,7 @@ final class EdnsRuleParser {
         if (text.startsWith("{") && text.endsWith("}")) {
             String name = text.substring(1, text.length() - 1);
             if (!EdnsOptionValue.Variable.exists(name)) {
-                throw DirectiveArguments.error(token, "unsupported variable name \"" + text + "\"");
+                throw token.error("unsupported variable name \"" + text + "\"");
             }
             return new EdnsOptionValue.Variable(name);
         }
@@ -99,7 +95,7 @@ final class EdnsRuleParser {
         try {
             return new EdnsOptionValue.Fixed(HexFormat.of().parseHex(text, 2, text.length()));
         } catch (IllegalArgumentException e) {
-            throw DirectiveArguments.error(token, "\"" + text + "\" is not valid hexadecimal data");
+            throw token.error("\"" + text + "\" is not valid hexadecimal data");
         }
     }
 }

@@ -59,8 +59,7 @@ final class NameRuleParser {
     private RewriteRule.Operation parseExact(CorefileToken from, CorefileToken to) {
         if (NameReplacement.countReferencedGroups(from.text())
                 > DirectiveArguments.pattern(to).groupCount()) {
-            throw DirectiveArguments.error(
-                    from, "\"" + from.text() + "\" must not contain capture group placeholders");
+            throw from.error("\"" + from.text() + "\" must not contain capture group placeholders");
         }
         var pattern = new RewritePattern.Exact(DirectiveArguments.parse(from, DomainName::parse));
         return new NameRewrite(
@@ -77,17 +76,15 @@ final class NameRuleParser {
             if (option.text().equals("answer")) {
                 position++;
             } else if (position == 0) {
-                throw DirectiveArguments.error(
-                        option, "expected \"answer\", got \"" + option.text() + "\"");
+                throw option.error("expected \"answer\", got \"" + option.text() + "\"");
             }
             if (position == options.size()) {
-                throw DirectiveArguments.error(option, "type missing for answer rule");
+                throw option.error("type missing for answer rule");
             }
             position = parseAnswerOption(options, position);
         }
         if (answerAuto && hasAnswerName) {
-            throw DirectiveArguments.error(
-                    field, "answer auto and answer name are mutually exclusive");
+            throw field.error("answer auto and answer name are mutually exclusive");
         }
     }
 
@@ -106,17 +103,14 @@ final class NameRuleParser {
             case "value" ->
                     answerRewrites.add(ResponseRewrite.mapTargets(parseMapping(options, position)));
             default ->
-                    throw DirectiveArguments.error(
-                            type, "invalid type \"" + type.text() + "\" for answer rule");
+                    throw type.error("invalid type \"" + type.text() + "\" for answer rule");
         }
         return position + 3;
     }
 
     private static AnswerNameMapping parseMapping(List<CorefileToken> options, int position) {
         if (options.size() < position + 3) {
-            throw DirectiveArguments.error(
-                    options.get(position),
-                    options.get(position).text() + " answer rule: 2 arguments required");
+            throw options.get(position).error(options.get(position).text() + " answer rule: 2 arguments required");
         }
         Pattern pattern = DirectiveArguments.pattern(options.get(position + 1));
         var regex = new RewritePattern.Regex(pattern);

@@ -48,11 +48,9 @@ final class RewriteRuleParser {
             case "rcode" -> parseRcodeRule(field, args);
             case "cname" -> parseCnameRule(field, args);
             case "answer" ->
-                    throw DirectiveArguments.error(
-                            field, "an answer rewrite must follow a name rule");
+                    throw field.error("an answer rewrite must follow a name rule");
             default ->
-                    throw DirectiveArguments.error(
-                            field, "invalid rule type \"" + field.text() + "\"");
+                    throw field.error("invalid rule type \"" + field.text() + "\"");
         };
     }
 
@@ -110,8 +108,7 @@ final class RewriteRuleParser {
                         ? MAX_TTL_SECONDS
                         : parseSeconds(range, upperBound);
         if (min > max) {
-            throw DirectiveArguments.error(
-                    range, "invalid TTL '" + range.text() + "': the minimum exceeds the maximum");
+            throw range.error("invalid TTL '" + range.text() + "': the minimum exceeds the maximum");
         }
         return responseOnly(pattern, ResponseRewrite.clampTtl(min, max));
     }
@@ -127,10 +124,9 @@ final class RewriteRuleParser {
                 return seconds;
             }
         } catch (NumberFormatException e) {
-            throw DirectiveArguments.error(
-                    token, "invalid TTL '" + token.text() + "' for a ttl rule");
+            throw token.error("invalid TTL '" + token.text() + "' for a ttl rule");
         }
-        throw DirectiveArguments.error(token, "invalid TTL '" + token.text() + "' for a ttl rule");
+        throw token.error("invalid TTL '" + token.text() + "' for a ttl rule");
     }
 
     /** Parses {@code rcode [TYPE] NAME FROM TO}. */
@@ -153,8 +149,7 @@ final class RewriteRuleParser {
 
     private static int requireKnown(CorefileToken token, OptionalInt number, String description) {
         return number.orElseThrow(() ->
-                DirectiveArguments.error(
-                        token, "\"" + token.text() + "\" is not a " + description));
+                token.error("\"" + token.text() + "\" is not a " + description));
     }
 
     /** Returns an operation that matches on the query name but rewrites only the response. */
@@ -193,9 +188,7 @@ final class RewriteRuleParser {
             case "substring" -> new RewritePattern.Substring(normalize(name));
             case "regex" -> new RewritePattern.Regex(DirectiveArguments.pattern(name));
             default ->
-                    throw DirectiveArguments.error(
-                            type,
-                            "unknown match type \""
+                    throw type.error("unknown match type \""
                                     + type.text()
                                     + "\": use exact, prefix, suffix, substring or regex");
         };
@@ -205,9 +198,7 @@ final class RewriteRuleParser {
         int groups =
                 pattern instanceof RewritePattern.Regex regex ? regex.pattern().groupCount() : -1;
         if (groups >= 0 && NameReplacement.countReferencedGroups(name.text()) > groups) {
-            throw DirectiveArguments.error(
-                    name,
-                    "\"%s\" has more placeholders than its regular expression has groups (%d)"
+            throw name.error("\"%s\" has more placeholders than its regular expression has groups (%d)"
                             .formatted(name.text(), groups));
         }
         return new NameReplacement(normalize(name), groups);
@@ -234,7 +225,6 @@ final class RewriteRuleParser {
     }
 
     static CorefileException wrongArgumentCount(CorefileToken field, int count) {
-        return DirectiveArguments.error(
-                field, "%s rules do not take %d arguments".formatted(field.text(), count));
+        return field.error("%s rules do not take %d arguments".formatted(field.text(), count));
     }
 }

@@ -1,7 +1,6 @@
 package dev.portolan.dns.plugin.root;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
@@ -32,9 +31,7 @@ public final class RootSetup implements PluginSetup {
                 }
                 input.context().setRoot(directory);
             } catch (InvalidPathException e) {
-                throw DirectiveArguments.error(
-                        directive.args().getFirst(),
-                        "\"" + path + "\" is not a valid directory path");
+                throw directive.args().getFirst().error("\"" + path + "\" is not a valid directory path");
             }
         }
         return Optional.empty();

@@ -3,7 +3,6 @@ package dev.portolan.dns.plugin.secondary;
 import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.UpstreamAddresses;
-import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
@@ -53,7 +52,7 @@ public final class SecondarySetup implements PluginSetup {
                         catalogDomains =
                                 Optional.of(parseCatalogDomains(input, line, catalogDomains));
                 case "fallthrough" -> fallthrough = input.zonesOrAll(line.args());
-                default -> throw directive.unknownProperty(line);
+                default -> throw line.unknownProperty();
             }
         }
         if (servers.isEmpty()) {
@@ -87,7 +86,7 @@ public final class SecondarySetup implements PluginSetup {
                         new InetSocketAddress(
                                 InetAddress.ofLiteral(address.host()), address.port()));
             } catch (IllegalArgumentException e) {
-                throw DirectiveArguments.error(token, String.valueOf(e.getMessage()));
+                throw token.error(String.valueOf(e.getMessage()));
             }
         }
         return servers;

@@ -2,7 +2,6 @@ package dev.portolan.dns.plugin.sign;
 
 import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
@@ -44,7 +43,7 @@ public final class SignSetup implements PluginSetup {
             switch (line.keyword()) {
                 case "key" -> keyLines.add(line);
                 case "directory" -> directory = input.resolvePath(line.singleArg());
-                default -> throw directive.unknownProperty(line);
+                default -> throw line.unknownProperty();
             }
         }
         List<SignedZoneFile> files = new ArrayList<>();
@@ -86,7 +85,7 @@ public final class SignSetup implements PluginSetup {
                             throw line.error("expected: key file KEY... or key directory DIR...");
                 }
             } catch (IOException | IllegalArgumentException e) {
-                throw DirectiveArguments.error(token, String.valueOf(e.getMessage()));
+                throw token.error(String.valueOf(e.getMessage()));
             }
         }
         return keys;

@@ -139,7 +139,7 @@ public final class TemplateSetup implements PluginSetup {
                 case "upstream" -> {
                     // Accepted for old Corefiles. CNAMEs are always followed.
                 }
-                default -> throw directive.unknownProperty(line);
+                default -> throw line.unknownProperty();
             }
         }
 
@@ -181,8 +181,7 @@ public final class TemplateSetup implements PluginSetup {
                 try {
                     templates.add(new RecordTemplate(GoTemplate.compile(token.text(), FUNCTIONS)));
                 } catch (TemplateException e) {
-                    throw DirectiveArguments.error(
-                            token, "could not compile template: " + e.getMessage());
+                    throw token.error("could not compile template: " + e.getMessage());
                 }
             }
         }
@@ -198,7 +197,7 @@ public final class TemplateSetup implements PluginSetup {
         }
 
         private static CorefileException invalid(CorefileToken token, String description) {
-            return DirectiveArguments.error(token, "invalid " + description + " " + token.text());
+            return token.error("invalid " + description + " " + token.text());
         }
     }
 }

@@ -1,7 +1,6 @@
 package dev.portolan.dns.plugin.tls;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
@@ -48,8 +47,7 @@ public final class TlsSetup implements PluginSetup {
             ReloadingTlsConfig tls = ReloadingTlsConfig.load(files, clientAuth);
             input.context().configureListeners(options -> options.withTls(tls));
         } catch (IOException e) {
-            throw DirectiveArguments.error(
-                    directive.args().getFirst(), String.valueOf(e.getMessage()));
+            throw directive.args().getFirst().error(String.valueOf(e.getMessage()));
         }
         return Optional.empty();
     }

@@ -62,7 +62,7 @@ public final class TraceSetup implements PluginSetup {
                 case "zipkin_max_batch_interval" -> interval = DirectiveArguments.duration(line);
                 case "datadog_analytics_rate" ->
                         analyticsRate = parseAnalyticsRate(line, collector);
-                default -> throw directive.unknownProperty(line);
+                default -> throw line.unknownProperty();
             }
         }
         interval = interval.isZero() ? defaults.batchInterval() : interval;
@@ -76,9 +76,7 @@ public final class TraceSetup implements PluginSetup {
             case "datadog" -> Collector.DATADOG;
             case "otlp" -> Collector.OTLP;
             default ->
-                    throw DirectiveArguments.error(
-                            token,
-                            "tracing endpoint type '"
+                    throw token.error("tracing endpoint type '"
                                     + token.text()
                                     + "' is not supported; use zipkin, datadog or otlp (for Jaeger"
                                     + " and the OpenTelemetry Collector)");
@@ -115,9 +113,7 @@ public final class TraceSetup implements PluginSetup {
     }
 
     private static RuntimeException invalidEndpoint(CorefileToken token) {
-        return DirectiveArguments.error(
-                token,
-                "invalid endpoint \""
+        return token.error("invalid endpoint \""
                         + token.text()
                         + "\": expected HOST:PORT or http://HOST:PORT");
     }

@@ -76,7 +76,7 @@ public final class TransferSetup implements PluginSetup {
                     notifySource = Optional.of(parseSource(line));
                 }
                 case "key" -> key = Optional.of(TsigKeys.parseKeyOption(input, line));
-                default -> throw directive.unknownProperty(line);
+                default -> throw line.unknownProperty();
             }
         }
         if (!allowsAll && allowedNetworks.isEmpty()) {
@@ -104,8 +104,7 @@ public final class TransferSetup implements PluginSetup {
         try {
             return InetAddress.ofLiteral(text);
         } catch (IllegalArgumentException e) {
-            throw DirectiveArguments.error(
-                    line.args().getFirst(), "source \"" + text + "\" is not an IP address");
+            throw line.args().getFirst().error("source \"" + text + "\" is not an IP address");
         }
     }
 }

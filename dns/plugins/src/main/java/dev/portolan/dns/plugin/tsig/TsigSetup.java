@@ -2,7 +2,6 @@ package dev.portolan.dns.plugin.tsig;
 
 import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
@@ -48,7 +47,7 @@ public final class TsigSetup implements PluginSetup {
                 case "secrets" -> readKeyFile(keys, line, input);
                 case "require" -> types = parseCodeSet(line, text -> Type.value(text, false));
                 case "require_opcode" -> opcodes = parseCodeSet(line, Opcode::value);
-                default -> throw directive.unknownProperty(line);
+                default -> throw line.unknownProperty();
             }
         }
         var settings = new TsigSettings(zones, keys, types, opcodes);
@@ -98,8 +97,7 @@ public final class TsigSetup implements PluginSetup {
                 default -> {
                     int code = toCode.applyAsInt(token.text().toUpperCase(Locale.ROOT));
                     if (code < 0) {
-                        throw DirectiveArguments.error(
-                                token, "unknown " + line.keyword() + " \"" + token.text() + "\"");
+                        throw token.error("unknown " + line.keyword() + " \"" + token.text() + "\"");
                     }
                     codes.add(code);
                 }

@@ -30,7 +30,7 @@ public final class ViewSetup implements PluginSetup {
         List<CompiledExpression<Request>> conditions = new ArrayList<>();
         for (Directive line : directive.block()) {
             if (!line.keyword().equals("expr")) {
-                throw directive.unknownProperty(line);
+                throw line.unknownProperty();
             }
             conditions.add(compileCondition(line));
         }
