@@ -34,6 +34,15 @@ public final class DirectiveArguments {
         }
     }
 
+    /** Like {@link #parse(CorefileToken, Function)}, but reports {@code problem} instead. */
+    public static <T> T parse(CorefileToken token, Function<String, T> parser, String problem) {
+        try {
+            return parser.apply(token.text());
+        } catch (IllegalArgumentException e) {
+            throw token.error(problem);
+        }
+    }
+
     public static Duration duration(CorefileToken token) {
         return parse(token, GoDuration::parse);
     }
@@ -60,15 +69,11 @@ public final class DirectiveArguments {
 
     /** Parses an integer from {@code min} to {@code max}, inclusive. */
     public static int integer(CorefileToken token, int min, int max) {
-        try {
-            int number = Integer.parseInt(token.text());
-            if (number >= min && number <= max) {
-                return number;
-            }
-        } catch (NumberFormatException e) {
-            throw token.error("\"" + token.text() + "\" is not a whole number");
+        int number = parse(token, Integer::parseInt, "\"" + token.text() + "\" is not a whole number");
+        if (number < min || number > max) {
+            throw token.error(token.text() + " must be between " + min + " and " + max);
         }
-        throw token.error(token.text() + " must be between " + min + " and " + max);
+        return number;
     }
 
     /** Parses the only argument of a line as a whole number within inclusive bounds. */
@@ -83,14 +88,11 @@ public final class DirectiveArguments {
     public static Cidr network(CorefileToken token) {
         String text = token.text();
         int slash = text.indexOf('/');
-        if (IpLiteral.parse(slash < 0 ? text : text.substring(0, slash)).isPresent()) {
-            try {
-                return Cidr.parse(text);
-            } catch (IllegalArgumentException e) {
-                throw token.error("illegal CIDR notation \"" + text + "\"");
-            }
+        String problem = "illegal CIDR notation \"" + text + "\"";
+        if (IpLiteral.parse(slash < 0 ? text : text.substring(0, slash)).isEmpty()) {
+            throw token.error(problem);
         }
-        throw token.error("illegal CIDR notation \"" + text + "\"");
+        return parse(token, Cidr::parse, problem);
     }
 
     /**

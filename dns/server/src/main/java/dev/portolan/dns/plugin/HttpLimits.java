@@ -43,13 +43,8 @@ public record HttpLimits(int maxConnections, int maxStreams) {
     }
 
     private static int parseLimit(Directive line) {
-        String text = line.singleArg();
-        int number;
-        try {
-            number = Integer.parseInt(text);
-        } catch (NumberFormatException e) {
-            throw line.error("invalid " + line.keyword() + " value '" + text + "'");
-        }
+        String problem = "invalid " + line.keyword() + " value '" + line.singleArg() + "'";
+        int number = DirectiveArguments.parse(line.singleToken(), Integer::parseInt, problem);
         if (number < 0) {
             throw line.error(line.keyword() + " must be a non-negative integer: " + number);
         }

@@ -167,11 +167,8 @@ final class ForwardOptionsParser {
     }
 
     private static InetAddress parseAddress(Directive line) {
-        try {
-            return InetAddress.ofLiteral(line.singleArg());
-        } catch (IllegalArgumentException e) {
-            throw line.error("invalid IP address: \"" + line.singleArg() + "\"");
-        }
+        String problem = "invalid IP address: \"" + line.singleArg() + "\"";
+        return DirectiveArguments.parse(line.singleToken(), InetAddress::ofLiteral, problem);
     }
 
     private static Set<Integer> parseRcodes(Directive line) {

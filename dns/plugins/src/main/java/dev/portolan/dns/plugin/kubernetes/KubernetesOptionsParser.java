@@ -113,12 +113,8 @@ final class KubernetesOptionsParser {
     }
 
     private void parseLimit(Directive line) {
-        double limit;
-        try {
-            limit = Double.parseDouble(line.singleArg());
-        } catch (NumberFormatException e) {
-            throw line.error(line.keyword() + " must be a number: " + line.singleArg());
-        }
+        String problem = line.keyword() + " must be a number: " + line.singleArg();
+        double limit = DirectiveArguments.parse(line.singleToken(), Double::parseDouble, problem);
         if (!(limit >= 0) || limit > Integer.MAX_VALUE) {
             throw line.error(line.keyword() + " must be >= 0: " + line.singleArg());
         }

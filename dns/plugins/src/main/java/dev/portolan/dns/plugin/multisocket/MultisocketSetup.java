@@ -1,6 +1,7 @@
 package dev.portolan.dns.plugin.multisocket;
 
 import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
@@ -31,12 +32,8 @@ public final class MultisocketSetup implements PluginSetup {
     }
 
     private static int parseSocketCount(Directive directive) {
-        int count;
-        try {
-            count = Integer.parseInt(directive.singleArg());
-        } catch (NumberFormatException e) {
-            throw directive.error("invalid num sockets: \"" + directive.singleArg() + "\"");
-        }
+        String problem = "invalid num sockets: \"" + directive.singleArg() + "\"";
+        int count = DirectiveArguments.parse(directive.singleToken(), Integer::parseInt, problem);
         if (count < 1) {
             throw directive.error("num sockets can not be zero or negative: " + count);
         }

@@ -157,16 +157,12 @@ public final class PortolanSetup implements PluginSetup {
     }
 
     private static int parseTtl(Directive line) {
-        String word = line.singleArg();
-        try {
-            int ttl = Integer.parseInt(word);
-            if (ttl >= 0 && ttl <= MAX_TTL_SECONDS) {
-                return ttl;
-            }
-        } catch (NumberFormatException e) {
-            throw line.error("ttl must be a number of seconds from 0 to 3600: " + word);
+        String problem = "ttl must be a number of seconds from 0 to 3600: " + line.singleArg();
+        int ttl = DirectiveArguments.parse(line.singleToken(), Integer::parseInt, problem);
+        if (ttl < 0 || ttl > MAX_TTL_SECONDS) {
+            throw line.error("ttl must be in range [0, 3600]: " + line.singleArg());
         }
-        throw line.error("ttl must be in range [0, 3600]: " + word);
+        return ttl;
     }
 
     private static NamingSchema parseSchema(Directive line) {

@@ -68,15 +68,12 @@ final class EdnsRuleParser {
 
     /** Parses a decimal code, or a hexadecimal one prefixed with {@code 0x}. */
     private static int parseOptionCode(CorefileToken token) {
-        try {
-            int code = Integer.decode(token.text());
-            if (code >= 0 && code <= 0xffff) {
-                return code;
-            }
-        } catch (NumberFormatException e) {
-            throw token.error("\"" + token.text() + "\" is not an EDNS option code (0 to 65535)");
+        String problem = "\"" + token.text() + "\" is not an EDNS option code (0 to 65535)";
+        int code = DirectiveArguments.parse(token, Integer::decode, problem);
+        if (code < 0 || code > 0xffff) {
+            throw token.error(problem);
         }
-        throw token.error("\"" + token.text() + "\" is not an EDNS option code (0 to 65535)");
+        return code;
     }
 
     /** Parses literal text, hexadecimal bytes prefixed with {@code 0x}, or a variable in braces. */

@@ -98,10 +98,8 @@ final class RewriteRuleParser {
         RewritePattern pattern = parsePattern(args, 1);
         CorefileToken range = args.getLast();
         int dash = range.text().indexOf('-');
-        long min =
-                dash == 0
-                        ? 0
-                        : parseSeconds(range, dash < 0 ? range.text() : lowerBound(range, dash));
+        String lowerBound = dash < 0 ? range.text() : range.text().substring(0, dash);
+        long min = dash == 0 ? 0 : parseSeconds(range, lowerBound);
         String upperBound = range.text().substring(dash + 1);
         long max =
                 dash >= 0 && upperBound.isEmpty()
@@ -113,20 +111,13 @@ final class RewriteRuleParser {
         return responseOnly(pattern, ResponseRewrite.clampTtl(min, max));
     }
 
-    private static String lowerBound(CorefileToken range, int dash) {
-        return range.text().substring(0, dash);
-    }
-
     private static long parseSeconds(CorefileToken token, String digits) {
-        try {
-            long seconds = Long.parseLong(digits);
-            if (seconds >= 0 && seconds <= MAX_TTL_SECONDS) {
-                return seconds;
-            }
-        } catch (NumberFormatException e) {
-            throw token.error("invalid TTL '" + token.text() + "' for a ttl rule");
+        String problem = "invalid TTL '" + token.text() + "' for a ttl rule";
+        long seconds = DirectiveArguments.parse(token, _ -> Long.parseLong(digits), problem);
+        if (seconds < 0 || seconds > MAX_TTL_SECONDS) {
+            throw token.error(problem);
         }
-        throw token.error("invalid TTL '" + token.text() + "' for a ttl rule");
+        return seconds;
     }
 
     /** Parses {@code rcode [TYPE] NAME FROM TO}. */

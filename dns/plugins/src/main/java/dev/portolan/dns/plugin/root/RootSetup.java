@@ -1,6 +1,7 @@
 package dev.portolan.dns.plugin.root;
 
 import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
@@ -9,7 +10,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -23,16 +23,12 @@ public final class RootSetup implements PluginSetup {
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
         for (Directive directive : input.directives()) {
-            String path = directive.singleArg();
-            try {
-                Path directory = Path.of(path);
-                if (!Files.isDirectory(directory)) {
-                    log.warn("event=dns-root-missing folder={}", directory);
-                }
-                input.context().setRoot(directory);
-            } catch (InvalidPathException e) {
-                throw directive.args().getFirst().error("\"" + path + "\" is not a valid directory path");
+            String problem = "\"" + directive.singleArg() + "\" is not a valid directory path";
+            Path directory = DirectiveArguments.parse(directive.singleToken(), Path::of, problem);
+            if (!Files.isDirectory(directory)) {
+                log.warn("event=dns-root-missing folder={}", directory);
             }
+            input.context().setRoot(directory);
         }
         return Optional.empty();
     }

@@ -64,12 +64,8 @@ public final class TimeoutsSetup implements PluginSetup {
     }
 
     private static int parseMaxQueries(Directive line) {
-        int count;
-        try {
-            count = Integer.parseInt(line.singleArg());
-        } catch (NumberFormatException e) {
-            throw line.error("invalid value for maxtcpqueries: '" + line.singleArg() + "'");
-        }
+        String problem = "invalid value for maxtcpqueries: '" + line.singleArg() + "'";
+        int count = DirectiveArguments.parse(line.singleToken(), Integer::parseInt, problem);
         if (count != -1 && count < 1) {
             throw line.error("maxtcpqueries needs to be -1 (no limit) or a positive number");
         }

@@ -100,11 +100,7 @@ public final class TransferSetup implements PluginSetup {
     }
 
     private static InetAddress parseSource(Directive line) {
-        String text = line.singleArg();
-        try {
-            return InetAddress.ofLiteral(text);
-        } catch (IllegalArgumentException e) {
-            throw line.args().getFirst().error("source \"" + text + "\" is not an IP address");
-        }
+        String problem = "source \"" + line.singleArg() + "\" is not an IP address";
+        return DirectiveArguments.parse(line.singleToken(), InetAddress::ofLiteral, problem);
     }
 }
