@@ -68,7 +68,7 @@ public final class UpstreamOptions {
      */
     public <T> List<T> upstreams(Function<String, List<T>> parser) {
         List<T> upstreams = new ArrayList<>();
-        for (CorefileToken token : directive.args().subList(1, directive.args().size())) {
+        for (CorefileToken token : directive.argsFrom(1)) {
             upstreams.addAll(DirectiveArguments.parse(token, parser));
         }
         if (upstreams.isEmpty()) {

@@ -1,6 +1,7 @@
 package dev.portolan.dns.corefile;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A Corefile directive, or a line inside its block: a name, arguments and an optional nested block.
@@ -16,6 +17,16 @@ public record Directive(CorefileToken name, List<CorefileToken> args, List<Direc
     /** Returns the arguments as strings. */
     public List<String> argValues() {
         return args.stream().map(CorefileToken::text).toList();
+    }
+
+    /** Returns the argument at a 0-based index, or empty if the line ends before it. */
+    public Optional<CorefileToken> arg(int index) {
+        return index < args.size() ? Optional.of(args.get(index)) : Optional.empty();
+    }
+
+    /** Returns the arguments from a 0-based index on, which may be none. */
+    public List<CorefileToken> argsFrom(int index) {
+        return args.subList(Math.min(index, args.size()), args.size());
     }
 
     /** Returns the name as a string. */

@@ -102,8 +102,7 @@ public final class CacheSetup implements PluginSetup {
 
         private void disable(Directive line, SetupInput input) {
             line.requireMinArgs(1);
-            List<CorefileToken> zoneTokens = line.args().subList(1, line.args().size());
-            List<DomainName> zones = input.zonesOrAll(zoneTokens);
+            List<DomainName> zones = input.zonesOrAll(line.argsFrom(1));
             switch (line.args().getFirst().text()) {
                 case "success" -> success = success.disabledIn(zones);
                 case "denial" -> denial = denial.disabledIn(zones);

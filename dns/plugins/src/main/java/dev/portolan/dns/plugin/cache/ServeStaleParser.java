@@ -34,9 +34,7 @@ final class ServeStaleParser {
     static CacheSettings.ServeStale parse(Directive line, AnswerRules rules) {
         List<CorefileToken> args = line.args();
         Duration maxStaleness =
-                args.isEmpty()
-                        ? DEFAULT_MAX_STALENESS
-                        : DirectiveArguments.duration(args.getFirst());
+                line.arg(0).map(DirectiveArguments::duration).orElse(DEFAULT_MAX_STALENESS);
         boolean verify = args.size() > 1 && isVerifyMode(args.get(1));
         int ttlIndex = verify ? 3 : 2;
         line.requireArgs(0, ttlIndex + 2);

@@ -19,9 +19,7 @@ public final class CancelSetup implements PluginSetup {
         for (Directive directive : input.directives()) {
             directive.requireArgs(0, 1);
             directive.requireNoBlock();
-            if (!directive.args().isEmpty()) {
-                timeout = DirectiveArguments.duration(directive.args().getFirst());
-            }
+            timeout = directive.arg(0).map(DirectiveArguments::duration).orElse(timeout);
             if (!timeout.isPositive()) {
                 throw directive.error("the timeout must be longer than 0");
             }

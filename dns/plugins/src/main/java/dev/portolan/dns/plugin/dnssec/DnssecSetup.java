@@ -48,9 +48,7 @@ public final class DnssecSetup implements PluginSetup {
         if (!args.getFirst().text().equals("file")) {
             throw args.getFirst().error("unsupported key source " + args.getFirst().text() + "; use \"key file\"");
         }
-        return args.subList(1, args.size()).stream()
-                .map(token -> loadKey(token, zones, input))
-                .toList();
+        return line.argsFrom(1).stream().map(token -> loadKey(token, zones, input)).toList();
     }
 
     private static SigningKey loadKey(

@@ -36,9 +36,7 @@ public final class ErraticSetup implements PluginSetup {
                     case "delay" -> {
                         delayEvery = parsePeriod(line, 2);
                         delayDuration =
-                                line.args().size() < 2
-                                        ? delayDuration
-                                        : DirectiveArguments.duration(line.args().get(1));
+                                line.arg(1).map(DirectiveArguments::duration).orElse(delayDuration);
                     }
                     case "truncate" -> truncateEvery = parsePeriod(line, 1);
                     case "large" -> large = true;

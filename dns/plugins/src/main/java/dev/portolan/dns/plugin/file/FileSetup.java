@@ -85,7 +85,7 @@ public final class FileSetup implements PluginSetup {
         Path file = input.resolvePath(args.getFirst().text());
         var responder = new ZoneResponder("file", fallthrough, input.rules());
         List<ZoneFileLoader> loaders = new ArrayList<>();
-        for (DomainName origin : input.zonesOrBlock(args.subList(1, args.size()))) {
+        for (DomainName origin : input.zonesOrBlock(directive.argsFrom(1))) {
             var loader = new ZoneFileLoader(file, origin, reloadByMtime, changes);
             load(loader, args.getFirst(), !reloadInterval.isZero());
             loaders.add(loader);

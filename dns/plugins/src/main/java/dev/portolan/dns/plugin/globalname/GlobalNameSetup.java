@@ -76,7 +76,7 @@ public final class GlobalNameSetup implements PluginSetup {
         line.requireMinArgs(1);
         CorefileToken name = line.args().getFirst();
         List<byte[]> addresses = new ArrayList<>();
-        for (CorefileToken token : line.args().subList(1, line.args().size())) {
+        for (CorefileToken token : line.argsFrom(1)) {
             try {
                 addresses.add(InetAddress.ofLiteral(token.text()).getAddress());
             } catch (IllegalArgumentException e) {

@@ -29,8 +29,7 @@ public final class HostsSetup implements PluginSetup {
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
         List<CorefileToken> args = directive.args();
-        List<DomainName> zones =
-                input.zonesOrBlock(args.isEmpty() ? args : args.subList(1, args.size()));
+        List<DomainName> zones = input.zonesOrBlock(directive.argsFrom(1));
         List<String> inline = new ArrayList<>();
         int ttl = DEFAULT_TTL_SECONDS;
         boolean reverse = true;

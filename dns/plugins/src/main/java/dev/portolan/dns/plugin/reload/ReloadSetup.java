@@ -26,13 +26,8 @@ public final class ReloadSetup implements PluginSetup {
         directive.requireArgs(0, 2);
         directive.requireNoBlock();
         Duration interval =
-                directive.args().isEmpty()
-                        ? DEFAULT_INTERVAL
-                        : DirectiveArguments.duration(directive.args().getFirst());
-        Duration jitter =
-                directive.args().size() < 2
-                        ? DEFAULT_JITTER
-                        : DirectiveArguments.duration(directive.args().get(1));
+                directive.arg(0).map(DirectiveArguments::duration).orElse(DEFAULT_INTERVAL);
+        Duration jitter = directive.arg(1).map(DirectiveArguments::duration).orElse(DEFAULT_JITTER);
         if (interval.compareTo(MIN_INTERVAL) < 0) {
             throw directive.error("the interval must be at least 2s");
         }

@@ -79,7 +79,7 @@ public final class SecondarySetup implements PluginSetup {
             throw line.error("expected: transfer from ADDRESS...");
         }
         List<InetSocketAddress> servers = new ArrayList<>();
-        for (CorefileToken token : line.args().subList(1, line.args().size())) {
+        for (CorefileToken token : line.argsFrom(1)) {
             try {
                 HostPort address = UpstreamAddresses.parse(token.text(), DNS_PORT);
                 servers.add(

@@ -36,7 +36,7 @@ public final class SignSetup implements PluginSetup {
     private static List<SignedZoneFile> parseZoneFiles(Directive directive, SetupInput input) {
         List<CorefileToken> args = directive.args();
         directive.requireMinArgs(1);
-        List<DomainName> zones = input.zonesOrBlock(args.subList(1, args.size()));
+        List<DomainName> zones = input.zonesOrBlock(directive.argsFrom(1));
         Path directory = input.resolvePath(DEFAULT_DIRECTORY);
         List<Directive> keyLines = new ArrayList<>();
         for (Directive line : directive.block()) {
@@ -71,7 +71,7 @@ public final class SignSetup implements PluginSetup {
     private static List<SigningKey> readKeys(Directive line, DomainName zone, SetupInput input) {
         line.requireMinArgs(2);
         List<SigningKey> keys = new ArrayList<>();
-        for (CorefileToken token : line.args().subList(1, line.args().size())) {
+        for (CorefileToken token : line.argsFrom(1)) {
             Path path = input.resolvePath(token.text());
             try {
                 switch (line.args().getFirst().text()) {

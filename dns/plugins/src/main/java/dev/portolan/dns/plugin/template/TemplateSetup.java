@@ -106,7 +106,7 @@ public final class TemplateSetup implements PluginSetup {
                     RecordClass.parse(recordClass.text())
                             .orElseThrow(() -> invalid(recordClass, "query class")),
                     RecordType.parse(type.text()).orElseThrow(() -> invalid(type, "RR type")),
-                    input.zonesOrBlock(args.subList(2, args.size())),
+                    input.zonesOrBlock(directive.argsFrom(2)),
                     patterns,
                     variables,
                     conditions,
@@ -158,7 +158,7 @@ public final class TemplateSetup implements PluginSetup {
                 throw line.error(
                         "\"" + name + "\" is already defined as a keyword, function or variable");
             }
-            List<CorefileToken> tokens = line.args().subList(1, line.args().size());
+            List<CorefileToken> tokens = line.argsFrom(1);
             CompiledExpression<TemplateMatch> value = compileExpression(line, tokens);
             variables.add(new TemplateRule.Variable(name, value));
             environment =
@@ -187,10 +187,8 @@ public final class TemplateSetup implements PluginSetup {
         }
 
         private static EdnsOption parseExtendedError(Directive line) {
-            List<CorefileToken> args = requireArguments(line);
-            if (args.size() > 2) {
-                throw line.wrongArguments();
-            }
+            line.requireArgs(1, 2);
+            List<CorefileToken> args = line.args();
             return EdnsOption.extendedError(
                     DirectiveArguments.integer(args.getFirst(), 0, MAX_EXTENDED_ERROR_CODE),
                     args.size() > 1 ? args.getLast().text() : "");
