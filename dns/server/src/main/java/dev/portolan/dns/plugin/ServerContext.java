@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -22,15 +23,14 @@ import java.util.stream.Collectors;
  * The server configuration that plugins contribute during setup: listener options, HTTP endpoints,
  * readiness checks and background tasks. There is one instance per loaded Corefile.
  *
- * <p>Setup runs on one thread, block by block. The {@code take} methods return a setting of the
- * current block and reset it for the next.
+ * <p>Setup runs on one thread, block by block. {@link #endBlock} separates the blocks.
  */
 public final class ServerContext {
     private Optional<List<String>> bindAddresses = Optional.empty();
     private String viewName = "";
     private Optional<Predicate<Request>> viewFilter = Optional.empty();
     private List<DomainName> metadataZones = List.of();
-    private final List<UnaryOperator<ListenerOptions>> listenerChanges = new ArrayList<>();
+    private Function<ListenerOptions, ListenerOptions> listenerChanges = Function.identity();
     private ServerBlockOptions blockOptions = ServerBlockOptions.DEFAULT;
     private final List<ServedBlock> servedBlocks = new ArrayList<>();
     private Path root = Path.of("");
@@ -75,6 +75,14 @@ public final class ServerContext {
         }
     }
 
+    /** The settings that the plugins of one server block have contributed. */
+    public record BlockSettings(
+            Optional<List<String>> bindAddresses,
+            Optional<Predicate<Request>> viewFilter,
+            List<DomainName> metadataZones,
+            Function<ListenerOptions, ListenerOptions> listenerChanges,
+            ServerBlockOptions options) {}
+
     /** The polling interval for the Corefile, and its maximum random deviation. */
     public record ReloadSchedule(Duration interval, Duration jitter) {}
 
@@ -88,13 +96,6 @@ public final class ServerContext {
     /** Returns the bind addresses of the current block, or an empty list if it is unrestricted. */
     public List<String> bindAddresses() {
         return bindAddresses.orElse(List.of());
-    }
-
-    /** Returns and resets the bind addresses of the current block. */
-    public Optional<List<String>> takeBindAddresses() {
-        Optional<List<String>> taken = bindAddresses;
-        bindAddresses = Optional.empty();
-        return taken;
     }
 
     /** Sets the view name of the current block; empty if it has no view. */
@@ -112,41 +113,14 @@ public final class ServerContext {
         viewFilter = Optional.of(filter);
     }
 
-    /** Returns and resets the view filter of the current block. */
-    public Optional<Predicate<Request>> takeViewFilter() {
-        Optional<Predicate<Request>> taken = viewFilter;
-        viewFilter = Optional.empty();
-        return taken;
-    }
-
     /** Makes the plugins of the current block add metadata to queries in these zones. */
     public void enableMetadata(List<DomainName> zones) {
         metadataZones = List.copyOf(zones);
     }
 
-    /** Returns and resets the metadata zones of the current block. */
-    public List<DomainName> takeMetadataZones() {
-        List<DomainName> taken = metadataZones;
-        metadataZones = List.of();
-        return taken;
-    }
-
     /** Adds a change to the listener options of the current block's addresses. */
     public void configureListeners(UnaryOperator<ListenerOptions> change) {
-        listenerChanges.add(change);
-    }
-
-    /** Returns the current block's listener option changes as one function, and resets them. */
-    public UnaryOperator<ListenerOptions> takeListenerChanges() {
-        List<UnaryOperator<ListenerOptions>> taken = List.copyOf(listenerChanges);
-        listenerChanges.clear();
-        return initial -> {
-            ListenerOptions result = initial;
-            for (UnaryOperator<ListenerOptions> change : taken) {
-                result = change.apply(result);
-            }
-            return result;
-        };
+        listenerChanges = listenerChanges.andThen(change);
     }
 
     /** Changes the options of the current block. */
@@ -154,11 +128,19 @@ public final class ServerContext {
         blockOptions = change.apply(blockOptions);
     }
 
-    /** Returns and resets the options of the current block. */
-    public ServerBlockOptions takeBlockOptions() {
-        ServerBlockOptions taken = blockOptions;
+    /** Returns the settings of the current block, and resets them for the next. */
+    public BlockSettings endBlock() {
+        var settings =
+                new BlockSettings(
+                        bindAddresses, viewFilter, metadataZones, listenerChanges, blockOptions);
+        bindAddresses = Optional.empty();
+        viewFilter = Optional.empty();
+        metadataZones = List.of();
+        listenerChanges = Function.identity();
         blockOptions = ServerBlockOptions.DEFAULT;
-        return taken;
+        root = Path.of("");
+        sharedObjects = new HashMap<>();
+        return settings;
     }
 
     public void addServedBlock(ServedBlock block) {
@@ -209,11 +191,6 @@ public final class ServerContext {
     public <T> Supplier<Optional<T>> shared(Class<T> type) {
         Map<Class<?>, Object> blockObjects = sharedObjects;
         return () -> Optional.ofNullable(blockObjects.get(type)).map(type::cast);
-    }
-
-    /** Starts an empty set of shared objects for the next block. */
-    public void clearShared() {
-        sharedObjects = new HashMap<>();
     }
 
     /**

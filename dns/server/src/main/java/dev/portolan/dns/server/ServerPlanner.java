@@ -16,7 +16,6 @@ import dev.portolan.dns.plugin.ServerContext.ServedBlock;
 import dev.portolan.dns.plugin.SetupInput;
 import dev.portolan.dns.wire.DomainName;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -26,7 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 
 /**
  * A builder that sets up the plugins of a Corefile and produces a {@link ServerPlan}. Collects all
@@ -93,21 +92,16 @@ final class ServerPlanner {
         List<DomainName> zones =
                 keys.values().stream().flatMap(List::stream).map(ServerKey::zone).toList();
         List<Plugin> plugins = setUpPlugins(definition, zones);
-        var candidate =
-                new ZoneRouter.Candidate(
-                        new PluginChain(
-                                plugins, context.takeMetadataZones(), context.takeBlockOptions()),
-                        context.takeViewFilter());
+        ServerContext.BlockSettings block = context.endBlock();
+        var chain = new PluginChain(plugins, block.metadataZones(), block.options());
+        var candidate = new ZoneRouter.Candidate(chain, block.viewFilter());
         List<String> names = plugins.stream().map(Plugin::name).toList();
-        UnaryOperator<ListenerOptions> configure = context.takeListenerChanges();
-        context.setRoot(Path.of(""));
-        context.clearShared();
-        List<String> hosts = context.takeBindAddresses().orElse(List.of(defaultHost));
+        List<String> hosts = block.bindAddresses().orElse(List.of(defaultHost));
         keys.forEach((token, parsedKeys) -> {
             for (ServerKey key : parsedKeys) {
                 for (ListenAddress address : addresses(token, key, hosts)) {
                     addRoute(token, key, address, candidate);
-                    configureListener(token, key, address, configure);
+                    configureListener(token, key, address, block.listenerChanges());
                     context.addServedBlock(
                             new ServedBlock(address.toString(), key.zone(), view, names));
                 }
@@ -142,7 +136,7 @@ final class ServerPlanner {
             CorefileToken token,
             ServerKey key,
             ListenAddress address,
-            UnaryOperator<ListenerOptions> configure) {
+            Function<ListenerOptions, ListenerOptions> configure) {
         ListenerOptions before = listenerOptions.getOrDefault(address, ListenerOptions.DEFAULT);
         ListenerOptions after = configure.apply(before);
         listenerOptions.put(address, after);
