@@ -65,7 +65,7 @@ public final class ExternalZoneResponder {
      */
     public Reply answer(
             Query query, DomainName zone, ClusterZoneResponder.TargetResolver resolver) {
-        if (query.type() == RecordType.AXFR || query.type() == RecordType.IXFR) {
+        if (query.isTransfer()) {
             return Reply.failure(ResponseCode.REFUSED, source, "");
         }
         List<String> labels = query.name().labelsBelow(zone);

@@ -26,8 +26,7 @@ public enum ReplyKind {
     private static final int OPCODE_QUERY = 0;
 
     public static ReplyKind of(Query query, Reply reply) {
-        boolean isTransfer = query.type() == RecordType.AXFR || query.type() == RecordType.IXFR;
-        if (query.opcode() != OPCODE_QUERY || isTransfer) {
+        if (query.opcode() != OPCODE_QUERY || query.isTransfer()) {
             return META;
         }
         return switch (reply.code()) {

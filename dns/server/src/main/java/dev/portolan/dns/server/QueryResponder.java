@@ -8,7 +8,6 @@ import dev.portolan.dns.wire.EdnsOption;
 import dev.portolan.dns.wire.ExtendedError;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.QueryDecoder;
-import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ReplyEncoder;
 import dev.portolan.dns.wire.ResponseCode;
@@ -110,7 +109,7 @@ final class QueryResponder {
         /** Returns true for a routed AXFR or IXFR, whose response can span several messages. */
         boolean isTransfer() {
             return route.isPresent()
-                    && (query.type() == RecordType.AXFR || query.type() == RecordType.IXFR);
+                    && query.isTransfer();
         }
     }
 

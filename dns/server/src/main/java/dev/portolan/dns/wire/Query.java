@@ -116,6 +116,11 @@ public record Query(
         return new Query(id, opcode, flags, name, type, recordClass, newEdns, signed, serial);
     }
 
+    /** Returns true for AXFR and IXFR queries. */
+    public boolean isTransfer() {
+        return type == RecordType.AXFR || type == RecordType.IXFR;
+    }
+
     public boolean recursionDesired() {
         return (flags & HeaderFlags.RECURSION_DESIRED) != 0;
     }

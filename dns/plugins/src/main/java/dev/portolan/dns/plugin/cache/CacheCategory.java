@@ -38,8 +38,7 @@ enum CacheCategory {
     static CacheCategory of(Query query, Reply reply, long nowSeconds) {
         if (reply.isClientSpecific()
                 || reply.truncated()
-                || query.type() == RecordType.AXFR
-                || query.type() == RecordType.IXFR
+                || query.isTransfer()
                 || (query.dnssecOk() && hasExpiredSignature(reply, nowSeconds))) {
             return UNCACHEABLE;
         }

@@ -9,7 +9,6 @@ import dev.portolan.dns.plugin.dnstap.proto.Message;
 import dev.portolan.dns.plugin.dnstap.proto.SocketFamily;
 import dev.portolan.dns.plugin.dnstap.proto.SocketProtocol;
 import dev.portolan.dns.wire.Query;
-import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ReplyEncoder;
 
@@ -72,8 +71,7 @@ final class DnstapEncoder {
             output.write(envelope(event, message));
             return;
         }
-        boolean isTransfer = query.type() == RecordType.AXFR || query.type() == RecordType.IXFR;
-        if (!isTransfer || reply.answers().isEmpty()) {
+        if (!query.isTransfer() || reply.answers().isEmpty()) {
             int length = responseEncoder.encode(query, reply, maxResponseBytes(event));
             output.write(envelope(event, message.setResponseMessage(copyEncoded(length))));
             return;

@@ -44,7 +44,7 @@ public record ZoneResponder(String source, List<DomainName> fallthrough, AnswerR
             return Reply.failure(
                     ResponseCode.REFUSED, source, "the zone does not accept NOTIFY messages");
         }
-        if (ZoneTransferResponder.isTransferQuery(query)) {
+        if (query.isTransfer()) {
             return transfer(request, zone);
         }
         if (zone.isEmpty()) {

@@ -30,11 +30,6 @@ public record ZoneTransferResponder(String source) {
     /** Enough space for a TSIG record, unless the key name is very long. */
     private static final int TSIG_RESERVE_BYTES = 256;
 
-    /** Returns true for AXFR and IXFR queries. */
-    public static boolean isTransferQuery(Query query) {
-        return query.type() == RecordType.AXFR || query.type() == RecordType.IXFR;
-    }
-
     /**
      * Returns true if the transfer is authorized, names the zone apex, and is not an AXFR over UDP
      * (RFC 5936 §4.2).

@@ -8,13 +8,11 @@ import dev.portolan.dns.kubernetes.ServedCluster;
 import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.QueryHandler;
-import dev.portolan.dns.plugin.QueryMetadata;
 import dev.portolan.dns.plugin.Request;
+import dev.portolan.dns.plugin.file.ZoneTransferResponder;
 import dev.portolan.dns.plugin.strict.StrictServiceResolver;
 import dev.portolan.dns.wire.DomainName;
-import dev.portolan.dns.wire.ExtendedError;
 import dev.portolan.dns.wire.Query;
-import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
 import dev.portolan.dns.wire.ResponseCode;
@@ -55,8 +53,7 @@ final class KubernetesPlugin implements Plugin {
         }
         boolean isSynced = cluster.updater().isSynced();
         ClusterZoneResponder responder = responder();
-        int type = request.query().type();
-        if (type == RecordType.AXFR || type == RecordType.IXFR) {
+        if (request.query().isTransfer()) {
             return transfer(request, zone.get(), responder);
         }
         Reply reply =
@@ -99,11 +96,9 @@ final class KubernetesPlugin implements Plugin {
      */
     private Reply transfer(Request request, DomainName zone, ClusterZoneResponder responder) {
         boolean isUdp = request.transport() == DnsTransport.UDP;
-        if (request.metadata().get(QueryMetadata.TRANSFER_ALLOWED).isEmpty()
-                || !request.query().name().equals(zone)
-                || ClusterDnsSettings.isReverse(zone)
-                || (isUdp && request.query().type() == RecordType.AXFR)) {
-            return Reply.failure(ResponseCode.REFUSED, ExtendedError.PROHIBITED, name(), "");
+        var transfers = new ZoneTransferResponder(name());
+        if (ClusterDnsSettings.isReverse(zone) || !transfers.isAllowed(request, zone)) {
+            return transfers.refused();
         }
         if (!cluster.updater().isSynced()) {
             return responder.notReady(request.query(), zone);

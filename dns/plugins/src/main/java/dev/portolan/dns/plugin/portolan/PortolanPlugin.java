@@ -8,7 +8,6 @@ import dev.portolan.dns.catalog.StaleAnswer;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
-import dev.portolan.dns.plugin.file.ZoneTransferResponder;
 import dev.portolan.dns.plugin.strict.StrictServiceResolver;
 import dev.portolan.dns.wire.ClientSubnet;
 import dev.portolan.dns.wire.DomainName;
@@ -89,7 +88,7 @@ final class PortolanPlugin implements Plugin {
                     .replies()
                     .tooStale(request.query(), zone.get(), source.staleness());
         }
-        if (ZoneTransferResponder.isTransferQuery(request.query())) {
+        if (request.query().isTransfer()) {
             ClientLocation secondary =
                     location(catalog.get().locate(request.client().getAddress().getAddress()));
             return transfers.reply(request, zone.get(), resolverFor(catalog.get()), secondary);

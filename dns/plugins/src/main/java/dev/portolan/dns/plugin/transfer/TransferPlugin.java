@@ -6,7 +6,6 @@ import dev.portolan.dns.plugin.QueryMetadata;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.ExtendedError;
-import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResponseCode;
 
@@ -38,8 +37,7 @@ final class TransferPlugin implements Plugin {
 
     @Override
     public Reply serve(Request request, QueryHandler next) {
-        int type = request.query().type();
-        if (type != RecordType.AXFR && type != RecordType.IXFR) {
+        if (!request.query().isTransfer()) {
             return next.handle(request);
         }
         Optional<TransferRule> rule = findRule(rules, request.query().name());
