@@ -28,7 +28,6 @@ public record ClusterDnsSettings(
         boolean zonal,
         Set<String> namespaces,
         List<DomainName> fallthrough) {
-    private static final DomainName ARPA = DomainName.parse("arpa.");
 
     public ClusterDnsSettings {
         zones = List.copyOf(zones);
@@ -48,10 +47,6 @@ public record ClusterDnsSettings(
         VERIFIED
     }
 
-    public static boolean isReverse(DomainName zone) {
-        return zone.isWithin(ARPA);
-    }
-
     /** Returns true if the zone serves ServiceImports instead of local Services. */
     public boolean isClusterSet(DomainName zone) {
         return clusterSetZones.contains(zone);
@@ -59,7 +54,7 @@ public record ClusterDnsSettings(
 
     /** Returns the zone for PTR targets of local services. */
     Optional<DomainName> primaryZone() {
-        return zones.stream().filter(zone -> !isReverse(zone) && !isClusterSet(zone)).findFirst();
+        return zones.stream().filter(zone -> !zone.isReverse() && !isClusterSet(zone)).findFirst();
     }
 
     /** Returns the zone for PTR targets of imported services. */

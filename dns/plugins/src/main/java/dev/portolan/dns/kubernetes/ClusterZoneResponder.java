@@ -147,7 +147,7 @@ public final class ClusterZoneResponder {
                         new ClusterQueryName.NamingScheme(
                                 settings.isClusterSet(zone), settings.zonal()))
                 .filter(queryName ->
-                        queryName.kind().isEmpty() || !ClusterDnsSettings.isReverse(zone));
+                        queryName.kind().isEmpty() || !zone.isReverse());
     }
 
     private Reply answerFromTargets(Query query, DomainName zone, List<Target> targets) {
@@ -175,7 +175,7 @@ public final class ClusterZoneResponder {
             Query query, DomainName zone, NameLookupResult.Alias alias, TargetResolver resolver) {
         int type = query.type();
         if (type == RecordType.CNAME) {
-            return ExternalNameResolver.target(alias)
+            return DomainName.tryParse(alias.name())
                     .map(target ->
                             ResourceRecord.name(query.name(), type, settings.ttlSeconds(), target))
                     .map(record -> positiveAnswer(List.of(record), List.of()))

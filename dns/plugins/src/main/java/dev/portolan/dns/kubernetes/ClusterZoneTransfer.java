@@ -85,7 +85,7 @@ record ClusterZoneTransfer(ClusterDnsSettings settings, ClusterIndex index, Doma
                         .orElse(NameLookupResult.NXDOMAIN);
         List<ResourceRecord> records = new ArrayList<>();
         if (result instanceof NameLookupResult.Alias alias) {
-            ExternalNameResolver.target(alias)
+            DomainName.tryParse(alias.name())
                     .map(target ->
                             ResourceRecord.name(
                                     name(labels), RecordType.CNAME, settings.ttlSeconds(), target))

@@ -42,17 +42,6 @@ record ExternalNameResolver(
         }
     }
 
-    /**
-     * Parses the service's {@code externalName}. Returns empty if it is not a valid domain name.
-     */
-    static Optional<DomainName> target(NameLookupResult.Alias alias) {
-        try {
-            return Optional.of(DomainName.parse(alias.name()));
-        } catch (IllegalArgumentException e) {
-            return Optional.empty();
-        }
-    }
-
     CnameChain follow(
             DomainName owner,
             NameLookupResult.Alias alias,
@@ -65,7 +54,7 @@ record ExternalNameResolver(
             NameLookupResult.Alias alias,
             ClusterZoneResponder.TargetResolver resolver,
             int chainLength) {
-        Optional<DomainName> target = target(alias);
+        Optional<DomainName> target = DomainName.tryParse(alias.name());
         if (target.isEmpty() || target.get().isWithin(owner) || chainLength > MAX_CHAIN_LENGTH) {
             return CnameChain.NONE;
         }

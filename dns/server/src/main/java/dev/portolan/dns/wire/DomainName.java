@@ -22,6 +22,8 @@ public final class DomainName {
 
     private static final int MAX_LABEL_LENGTH = 63;
 
+    private static final DomainName ARPA = parse("arpa.");
+
     private final byte[] wire;
     private final byte[] lower;
     private final int hash;
@@ -77,6 +79,15 @@ public final class DomainName {
         }
         wire[start] = 0;
         return new DomainName(Arrays.copyOf(wire, end));
+    }
+
+    /** Like {@link #parse}, but returns empty if the text is not a domain name. */
+    public static Optional<DomainName> tryParse(String text) {
+        try {
+            return Optional.of(parse(text));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
     }
 
     private static void endLabel(String text, byte[] wire, int start, int end) {
@@ -145,6 +156,11 @@ public final class DomainName {
             }
         }
         return false;
+    }
+
+    /** Returns true if this name is within {@code arpa.}, which holds the reverse zones. */
+    public boolean isReverse() {
+        return isWithin(ARPA);
     }
 
     /** Returns the most specific of the zones that contain this name. */

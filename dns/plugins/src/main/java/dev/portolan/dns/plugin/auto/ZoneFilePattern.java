@@ -33,11 +33,7 @@ record ZoneFilePattern(Pattern pattern, String originTemplate) {
                         .replaceAll(reference ->
                                 Matcher.quoteReplacement(
                                         group(matcher, Integer.parseInt(reference.group(1)))));
-        try {
-            return name.isEmpty() ? Optional.empty() : Optional.of(DomainName.parse(name));
-        } catch (IllegalArgumentException e) {
-            return Optional.empty();
-        }
+        return name.isEmpty() ? Optional.empty() : DomainName.tryParse(name);
     }
 
     private static String group(Matcher matcher, int number) {

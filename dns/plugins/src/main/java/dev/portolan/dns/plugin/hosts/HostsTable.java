@@ -41,21 +41,13 @@ final class HostsTable {
                     (comment < 0 ? line : line.substring(0, comment)).strip().split("\\s+");
             Optional<byte[]> address = IpLiteral.parse(withoutScope(fields[0]));
             for (int i = 1; i < fields.length && address.isPresent(); i++) {
-                Optional<DomainName> name = parseName(fields[i]);
+                Optional<DomainName> name = DomainName.tryParse(fields[i].toLowerCase(Locale.ROOT));
                 if (name.isPresent() && zones.stream().anyMatch(name.get()::isWithin)) {
                     table.add(name.get(), address.get(), generatePtr);
                 }
             }
         }
         return table;
-    }
-
-    private static Optional<DomainName> parseName(String token) {
-        try {
-            return Optional.of(DomainName.parse(token.toLowerCase(Locale.ROOT)));
-        } catch (IllegalArgumentException e) {
-            return Optional.empty();
-        }
     }
 
     private void add(DomainName name, byte[] address, boolean generatePtr) {

@@ -1,6 +1,5 @@
 package dev.portolan.dns.plugin.kubernetes;
 
-import dev.portolan.dns.kubernetes.ClusterDnsSettings;
 import dev.portolan.dns.kubernetes.ClusterIndex;
 import dev.portolan.dns.kubernetes.ClusterZoneResponder;
 import dev.portolan.dns.kubernetes.KubernetesQueryMetadata;
@@ -97,7 +96,7 @@ final class KubernetesPlugin implements Plugin {
     private Reply transfer(Request request, DomainName zone, ClusterZoneResponder responder) {
         boolean isUdp = request.transport() == DnsTransport.UDP;
         var transfers = new ZoneTransferResponder(name());
-        if (ClusterDnsSettings.isReverse(zone) || !transfers.isAllowed(request, zone)) {
+        if (zone.isReverse() || !transfers.isAllowed(request, zone)) {
             return transfers.refused();
         }
         if (!cluster.updater().isSynced()) {

@@ -1,7 +1,6 @@
 package dev.portolan.dns.plugin.kubernetes;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.kubernetes.ClusterDnsSettings;
 import dev.portolan.dns.kubernetes.ClusterIndexUpdater;
 import dev.portolan.dns.kubernetes.KubernetesSource;
 import dev.portolan.dns.kubernetes.ServedCluster;
@@ -36,7 +35,7 @@ public final class KubernetesSetup implements PluginSetup {
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
         List<DomainName> zones = input.zonesOrBlock(directive.args());
-        if (zones.stream().allMatch(ClusterDnsSettings::isReverse)) {
+        if (zones.stream().allMatch(DomainName::isReverse)) {
             throw directive.error("non-reverse zone name must be used");
         }
         var options = new KubernetesOptionsParser(input, zones);

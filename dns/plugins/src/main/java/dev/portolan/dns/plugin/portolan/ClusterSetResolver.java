@@ -128,7 +128,7 @@ final class ClusterSetResolver {
             PortolanPlugin plugin) {
         List<String> labels = query.name().labelsBelow(zone).reversed();
         int partition =
-                isStale || labels.size() < 3 || PortolanPluginSettings.isReverse(zone)
+                isStale || labels.size() < 3 || zone.isReverse()
                         ? ResponseValidity.ALL_PARTITIONS
                         : ServiceCatalog.bucketOf(ServiceName.of(labels.get(1), labels.get(2)));
         return new ResponseValidity(
@@ -145,7 +145,7 @@ final class ClusterSetResolver {
     }
 
     Reply answer(Query query, DomainName zone, ClientLocation client) {
-        if (PortolanPluginSettings.isReverse(zone)) {
+        if (zone.isReverse()) {
             return new ReverseZoneResolver(settings, catalog, replies).answer(query, zone, client);
         }
         List<String> labels = query.name().labelsBelow(zone).reversed();

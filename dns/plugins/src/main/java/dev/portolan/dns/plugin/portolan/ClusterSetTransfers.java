@@ -31,7 +31,7 @@ final class ClusterSetTransfers {
 
     Reply reply(
             Request request, DomainName zone, ClusterSetResolver resolver, ClientLocation client) {
-        if (PortolanPluginSettings.isReverse(zone) || !replies.isAllowed(request, zone)) {
+        if (zone.isReverse() || !replies.isAllowed(request, zone)) {
             return replies.refused();
         }
         if (request.transport() == DnsTransport.UDP) {

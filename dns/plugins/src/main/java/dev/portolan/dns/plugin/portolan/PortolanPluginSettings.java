@@ -59,21 +59,15 @@ record PortolanPluginSettings(
                         FOREVER);
     }
 
-    private static final DomainName ARPA = DomainName.parse("arpa.");
-
     PortolanPluginSettings {
         zones = List.copyOf(zones);
         fallthrough = List.copyOf(fallthrough);
         serverAddresses = List.copyOf(serverAddresses);
     }
 
-    static boolean isReverse(DomainName zone) {
-        return zone.isWithin(ARPA);
-    }
-
     /** Returns the first forward zone, into which PTR records point. */
     DomainName primaryZone() {
-        return zones.stream().filter(zone -> !isReverse(zone)).findFirst().orElse(zones.getFirst());
+        return zones.stream().filter(zone -> !zone.isReverse()).findFirst().orElse(zones.getFirst());
     }
 
     boolean fallsThrough(DomainName name) {

@@ -69,7 +69,7 @@ public final class PortolanSetup implements PluginSetup {
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
         List<DomainName> zones = input.zonesOrBlock(directive.args());
-        if (zones.stream().allMatch(PortolanPluginSettings::isReverse)) {
+        if (zones.stream().allMatch(DomainName::isReverse)) {
             throw directive.error(
                     "non-reverse zone name must be used, as in: " + name + " clusterset.local");
         }
@@ -121,7 +121,7 @@ public final class PortolanSetup implements PluginSetup {
         input.context().markFederated();
         input.context().readyWhen(name, () -> catalog.current().isPresent());
         List<DomainName> transferableZones =
-                zones.stream().filter(zone -> !PortolanPluginSettings.isReverse(zone)).toList();
+                zones.stream().filter(zone -> !zone.isReverse()).toList();
         var poller =
                 new CatalogRevisionPoller(
                         catalog, transferableZones, input.context().zoneChanges());

@@ -33,15 +33,7 @@ final class NameReplacement {
     NameReplacement(String text, int groupCount) {
         this.text = text;
         this.parts = parseParts(text, groupCount);
-        this.name = tryParseName(text);
-    }
-
-    private static Optional<DomainName> tryParseName(String text) {
-        try {
-            return Optional.of(DomainName.parse(text));
-        } catch (IllegalArgumentException e) {
-            return Optional.empty();
-        }
+        this.name = DomainName.tryParse(text);
     }
 
     /**

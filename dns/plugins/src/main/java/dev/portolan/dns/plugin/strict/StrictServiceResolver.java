@@ -19,7 +19,6 @@ import java.util.List;
  * @param delegate the resolver whose responses are corrected
  */
 public record StrictServiceResolver(DomainName zone, boolean clusterSet, CoreDnsResolver delegate) {
-    private static final DomainName ARPA = DomainName.parse("arpa.");
 
     /** A resolver for one zone that answers exactly as CoreDNS does. */
     public interface CoreDnsResolver {
@@ -41,7 +40,7 @@ public record StrictServiceResolver(DomainName zone, boolean clusterSet, CoreDns
         if (!isDefinitive) {
             return reply;
         }
-        if (zone.isWithin(ARPA)) {
+        if (zone.isReverse()) {
             // Searching for addresses below a partial reverse name is too slow, so assume that some
             // exist.
             return reply.code() == ResponseCode.NXDOMAIN

@@ -60,7 +60,7 @@ public record TsigKeys(Map<DomainName, byte[]> secrets, InstantSource clock) {
     private Optional<TSIG> find(String name, String algorithm) {
         try {
             return find(
-                    new Name(DomainName.parse(name).toWire()),
+                    DomainName.parse(name).toName(),
                     Name.fromString(algorithm.toLowerCase(Locale.ROOT) + "."));
         } catch (IOException | IllegalArgumentException e) {
             return Optional.empty();
