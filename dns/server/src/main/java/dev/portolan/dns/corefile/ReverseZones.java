@@ -1,9 +1,9 @@
 package dev.portolan.dns.corefile;
 
+import dev.portolan.discovery.client.Cidr;
 import dev.portolan.dns.wire.DomainName;
 
 import java.math.BigInteger;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,15 +35,9 @@ public final class ReverseZones {
                 || (isIpv4 && !address.matches("[0-9]+(\\.[0-9]+){3}"))) {
             return Optional.empty();
         }
-        try {
-            byte[] bytes = InetAddress.ofLiteral(address).getAddress();
-            boolean isIpv4Mapped = !isIpv4 && bytes.length == 4;
-            return isIpv4Mapped
-                    ? Optional.empty()
-                    : Optional.of(split(bytes, prefixLength, isIpv4 ? 8 : 4));
-        } catch (IllegalArgumentException e) {
-            return Optional.empty();
-        }
+        return Cidr.parseAddress(address)
+                .filter(bytes -> isIpv4 || bytes.length == 16) // excludes IPv4-mapped addresses
+                .map(bytes -> split(bytes, prefixLength, isIpv4 ? 8 : 4));
     }
 
     /** Returns the owner name of an address's PTR records. */

@@ -1,8 +1,8 @@
 package dev.portolan.dns.corefile;
 
+import dev.portolan.discovery.client.Cidr;
 import dev.portolan.model.net.HostPort;
 
-import java.net.InetAddress;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -39,13 +39,8 @@ public final class UpstreamAddresses {
     }
 
     private static boolean isLiteral(String address) {
-        try {
-            int scope = address.indexOf('%');
-            InetAddress.ofLiteral(scope < 0 ? address : address.substring(0, scope));
-            return true;
-        } catch (IllegalArgumentException e) {
-            return false;
-        }
+        int scope = address.indexOf('%');
+        return Cidr.parseAddress(scope < 0 ? address : address.substring(0, scope)).isPresent();
     }
 
     private static int checkedPort(String text, String port) {

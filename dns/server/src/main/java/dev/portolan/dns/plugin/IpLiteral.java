@@ -1,5 +1,6 @@
 package dev.portolan.dns.plugin;
 
+import dev.portolan.discovery.client.Cidr;
 import io.netty.util.NetUtil;
 
 import java.net.InetAddress;
@@ -24,11 +25,7 @@ public final class IpLiteral {
         if (text.contains("%") || !(text.contains(":") || DOTTED_QUAD.matcher(text).matches())) {
             return Optional.empty();
         }
-        try {
-            return Optional.of(InetAddress.ofLiteral(text).getAddress());
-        } catch (IllegalArgumentException e) {
-            return Optional.empty();
-        }
+        return Cidr.parseAddress(text);
     }
 
     /** Formats an address without its IPv6 zone ID. */

@@ -1,5 +1,6 @@
 package dev.portolan.dns.plugin.globalname;
 
+import dev.portolan.discovery.client.Cidr;
 import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.dns.catalog.CatalogSource;
 import dev.portolan.dns.corefile.CorefileToken;
@@ -10,7 +11,6 @@ import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
 import dev.portolan.dns.wire.DomainName;
 
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -77,11 +77,8 @@ public final class GlobalNameSetup implements PluginSetup {
         CorefileToken name = line.args().getFirst();
         List<byte[]> addresses = new ArrayList<>();
         for (CorefileToken token : line.argsFrom(1)) {
-            try {
-                addresses.add(InetAddress.ofLiteral(token.text()).getAddress());
-            } catch (IllegalArgumentException e) {
-                throw token.error("\"" + token.text() + "\" is not an IP address");
-            }
+            String problem = "\"" + token.text() + "\" is not an IP address";
+            addresses.add(Cidr.parseAddress(token.text()).orElseThrow(() -> token.error(problem)));
         }
         try {
             return new GlobalZone.NameServer(DomainName.parse(name.text()), List.copyOf(addresses));

@@ -1,9 +1,9 @@
 package dev.portolan.dns.plugin.portolan;
 
+import dev.portolan.discovery.client.Cidr;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.ResourceRecord;
 
-import java.net.InetAddress;
 import java.util.Optional;
 
 /** An IP address in wire format: the RDATA of an A or AAAA record. */
@@ -25,11 +25,7 @@ final class AddressRecordData {
 
     /** Parses an IP literal, or returns empty if the text is not one. */
     static Optional<AddressRecordData> parse(String text) {
-        try {
-            return Optional.of(new AddressRecordData(InetAddress.ofLiteral(text).getAddress()));
-        } catch (IllegalArgumentException e) {
-            return Optional.empty();
-        }
+        return Cidr.parseAddress(text).map(AddressRecordData::new);
     }
 
     /** Returns the length in bytes: 4 or 16. */
