@@ -11,7 +11,6 @@ import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.file.ZoneTransferResponder;
 import dev.portolan.dns.plugin.strict.StrictServiceResolver;
 import dev.portolan.dns.wire.DomainName;
-import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
 import dev.portolan.dns.wire.ResponseCode;
@@ -73,20 +72,12 @@ final class KubernetesPlugin implements Plugin {
      * CoreDNS-compatible response where it departs from the RFCs.
      */
     private Reply answerStrictly(Request request, DomainName zone, ClusterZoneResponder responder) {
-        var coreDnsBehavior =
-                new StrictServiceResolver.CoreDnsResolver() {
-                    @Override
-                    public Reply answer(Query query) {
-                        return responder.answer(query, zone, request::lookup);
-                    }
-
-                    @Override
-                    public boolean hasDescendants(List<String> labels) {
-                        return responder.isEmptyNonTerminal(labels, zone);
-                    }
-                };
-        boolean clusterSet = cluster.settings().isClusterSet(zone);
-        return new StrictServiceResolver(zone, clusterSet, coreDnsBehavior).answer(request.query());
+        return new StrictServiceResolver(
+                        zone,
+                        cluster.settings().isClusterSet(zone),
+                        query -> responder.answer(query, zone, request::lookup),
+                        labels -> responder.isEmptyNonTerminal(labels, zone))
+                .answer(request.query());
     }
 
     /**

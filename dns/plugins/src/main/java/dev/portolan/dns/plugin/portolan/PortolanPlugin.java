@@ -18,8 +18,8 @@ import dev.portolan.dns.wire.ResponseCode;
 import dev.portolan.dns.zone.AnswerRules;
 
 import java.net.InetAddress;
-import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
@@ -145,19 +145,9 @@ final class PortolanPlugin implements Plugin {
         if (settings.rules() == AnswerRules.COREDNS) {
             return resolver.answer(query, zone, client);
         }
-        var coreDnsResolver =
-                new StrictServiceResolver.CoreDnsResolver() {
-                    @Override
-                    public Reply answer(Query subquery) {
-                        return resolver.answer(subquery, zone, client);
-                    }
-
-                    @Override
-                    public boolean hasDescendants(List<String> labels) {
-                        return resolver.hasDescendants(labels);
-                    }
-                };
-        return new StrictServiceResolver(zone, true, coreDnsResolver).answer(query);
+        Function<Query, Reply> coreDns = subquery -> resolver.answer(subquery, zone, client);
+        return new StrictServiceResolver(zone, true, coreDns, resolver::hasDescendants)
+                .answer(query);
     }
 
     /**

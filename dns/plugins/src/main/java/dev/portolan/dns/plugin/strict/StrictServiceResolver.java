@@ -8,6 +8,8 @@ import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResponseCode;
 
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Corrects CoreDNS-compatible service discovery responses to follow the RFCs. A name exists for all
@@ -16,25 +18,18 @@ import java.util.List;
  *
  * @param clusterSet whether endpoint names include a cluster label, as in {@code
  *     HOSTNAME.CLUSTER.SERVICE}
- * @param delegate the resolver whose responses are corrected
+ * @param delegate the resolver whose responses are corrected, which answers exactly as CoreDNS does
+ * @param hasDescendants tests whether names exist below the four lower-case labels {@code
+ *     FIRST.SERVICE.NAMESPACE.svc}: the ports of a protocol, or the endpoints of a cluster
  */
-public record StrictServiceResolver(DomainName zone, boolean clusterSet, CoreDnsResolver delegate) {
-
-    /** A resolver for one zone that answers exactly as CoreDNS does. */
-    public interface CoreDnsResolver {
-        Reply answer(Query query);
-
-        /**
-         * Returns true if names exist below {@code FIRST.SERVICE.NAMESPACE.svc}: the ports of a
-         * protocol, or the endpoints of a cluster.
-         *
-         * @param labels the four labels, in lower case
-         */
-        boolean hasDescendants(List<String> labels);
-    }
+public record StrictServiceResolver(
+        DomainName zone,
+        boolean clusterSet,
+        Function<Query, Reply> delegate,
+        Predicate<List<String>> hasDescendants) {
 
     public Reply answer(Query query) {
-        Reply reply = delegate.answer(query);
+        Reply reply = delegate.apply(query);
         boolean isDefinitive =
                 reply.code() == ResponseCode.NOERROR || reply.code() == ResponseCode.NXDOMAIN;
         if (!isDefinitive) {
@@ -77,14 +72,14 @@ public record StrictServiceResolver(DomainName zone, boolean clusterSet, CoreDns
                     labels.getFirst().equals("dns-version")
                             || labels.getFirst().equals("dns")
                             || existsForType(query, RecordType.A);
-            case 4 -> existsForType(query, RecordType.A) || delegate.hasDescendants(labels);
+            case 4 -> existsForType(query, RecordType.A) || hasDescendants.test(labels);
             default -> existsForType(query, RecordType.A);
         };
     }
 
     /** Returns true if a query of this type yields NOERROR, with or without records. */
     private boolean existsForType(Query query, int type) {
-        return delegate.answer(query.withQuestion(query.name(), type)).code()
+        return delegate.apply(query.withQuestion(query.name(), type)).code()
                 == ResponseCode.NOERROR;
     }
 
@@ -95,8 +90,8 @@ public record StrictServiceResolver(DomainName zone, boolean clusterSet, CoreDns
     private Reply negativeReply(Query query, boolean exists) {
         Reply noData =
                 query.name().equals(zone)
-                        ? delegate.answer(query.withQuestion(query.name(), RecordType.HINFO))
-                        : delegate.answer(query.withQuestion(query.name(), RecordType.SOA));
+                        ? delegate.apply(query.withQuestion(query.name(), RecordType.HINFO))
+                        : delegate.apply(query.withQuestion(query.name(), RecordType.SOA));
         return noData.withCode(exists ? ResponseCode.NOERROR : ResponseCode.NXDOMAIN);
     }
 }
