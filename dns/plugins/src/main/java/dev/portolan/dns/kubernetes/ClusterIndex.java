@@ -124,14 +124,10 @@ public final class ClusterIndex {
         return findAll(Service.class, IndexType.IMPORT, name).stream().findFirst();
     }
 
-    /** Returns the EndpointSlices of a local Service. */
-    List<EndpointSlice> endpoints(ServiceName name) {
-        return findAll(EndpointSlice.class, IndexType.ENDPOINTS, name);
-    }
-
-    /** Returns the EndpointSlices imported from the cluster set for a service. */
-    List<EndpointSlice> importedEndpoints(ServiceName name) {
-        return findAll(EndpointSlice.class, IndexType.IMPORTED_ENDPOINTS, name);
+    /** Returns the slices of a ServiceImport if {@code imported}, otherwise those of a Service. */
+    List<EndpointSlice> endpoints(ServiceName name, boolean imported) {
+        IndexType indexType = imported ? IndexType.IMPORTED_ENDPOINTS : IndexType.ENDPOINTS;
+        return findAll(EndpointSlice.class, indexType, name);
     }
 
     List<Service> servicesWithClusterIp(InetAddress address) {

@@ -65,7 +65,7 @@ record ClusterNameLookup(ClusterDnsSettings settings, ClusterIndex index) {
                     instanceof NameLookupResult.Targets;
         }
         return clusterSet
-                && index.importedEndpoints(name).stream()
+                && index.endpoints(name, true).stream()
                         .anyMatch(slice ->
                                 slice.cluster().equalsIgnoreCase(first)
                                         && !slice.endpoints().isEmpty());
@@ -98,7 +98,7 @@ record ClusterNameLookup(ClusterDnsSettings settings, ClusterIndex index) {
             case EXTERNAL_NAME -> findExternalName(queryName, service);
             case HEADLESS -> findEndpoints(queryName, name, clusterSet);
             case CLUSTER_IP -> {
-                if (settings.ignoreEmptyServices() && hasNoEndpoints(slices(name, clusterSet))) {
+                if (settings.ignoreEmptyServices() && hasNoEndpoints(index.endpoints(name, clusterSet))) {
                     yield NameLookupResult.NXDOMAIN;
                 }
                 if (!queryName.endpoint().isEmpty()) {
@@ -109,10 +109,6 @@ record ClusterNameLookup(ClusterDnsSettings settings, ClusterIndex index) {
                         : findVirtualIps(queryName, service);
             }
         };
-    }
-
-    private List<EndpointSlice> slices(ServiceName name, boolean clusterSet) {
-        return clusterSet ? index.importedEndpoints(name) : index.endpoints(name);
     }
 
     private static boolean hasNoEndpoints(List<EndpointSlice> slices) {
@@ -151,7 +147,7 @@ record ClusterNameLookup(ClusterDnsSettings settings, ClusterIndex index) {
             ClusterQueryName queryName, ServiceName name, boolean clusterSet) {
         List<Target> inZone = new ArrayList<>();
         List<Target> outOfZone = new ArrayList<>();
-        for (EndpointSlice slice : slices(name, clusterSet)) {
+        for (EndpointSlice slice : index.endpoints(name, clusterSet)) {
             String cluster = clusterSet ? slice.cluster() : "";
             List<ServicePort> ports = new ArrayList<>(slice.ports());
             ports.removeIf(port -> !matchesPort(queryName, port));

@@ -8,7 +8,6 @@ import dev.portolan.dns.wire.DomainName;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The reverse lookup from an IP address to service and endpoint names. Local services take
@@ -17,36 +16,26 @@ import java.util.Optional;
 record ClusterPtrLookup(ClusterDnsSettings settings, ClusterIndex index) {
     List<DomainName> find(InetAddress address) {
         List<DomainName> localNames =
-                settings.primaryZone().map(zone -> findLocal(address, zone)).orElse(List.of());
+                settings.primaryZone().map(zone -> findIn(zone, address, false)).orElse(List.of());
         return localNames.isEmpty()
                 ? settings.clusterSetZone()
-                        .map(zone -> findImported(address, zone))
+                        .map(zone -> findIn(zone, address, true))
                         .orElse(List.of())
                 : localNames;
     }
 
     /**
-     * Returns the one service with this cluster IP, or else every endpoint name with this IP. A pod
+     * Returns the one service with this virtual IP, or else every endpoint name with this IP. A pod
      * can back several services.
      */
-    private List<DomainName> findLocal(InetAddress address, DomainName zone) {
-        Optional<Service> service = firstExposed(index.servicesWithClusterIp(address));
-        return service.isPresent()
-                ? serviceName(zone, service.get())
-                : endpointNames(address, zone, false);
-    }
-
-    private List<DomainName> findImported(InetAddress address, DomainName zone) {
-        Optional<Service> service = firstExposed(index.importsWithIp(address));
-        return service.isPresent()
-                ? serviceName(zone, service.get())
-                : endpointNames(address, zone, true);
-    }
-
-    private Optional<Service> firstExposed(List<Service> services) {
+    private List<DomainName> findIn(DomainName zone, InetAddress address, boolean clusterSet) {
+        List<Service> services =
+                clusterSet ? index.importsWithIp(address) : index.servicesWithClusterIp(address);
         return services.stream()
                 .filter(service -> settings.exposes(service.key().namespace().name()))
-                .findFirst();
+                .findFirst()
+                .map(service -> serviceName(zone, service))
+                .orElseGet(() -> endpointNames(address, zone, clusterSet));
     }
 
     private List<DomainName> endpointNames(

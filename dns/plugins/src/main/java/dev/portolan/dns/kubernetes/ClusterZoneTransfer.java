@@ -63,10 +63,7 @@ record ClusterZoneTransfer(ClusterDnsSettings settings, ClusterIndex index, Doma
         if (service.kind() != ServiceKind.HEADLESS) {
             return service.addresses().size() + 2L * service.ports().size();
         }
-        ServiceName name = service.name();
-        List<EndpointSlice> slices =
-                service.isImport() ? index.importedEndpoints(name) : index.endpoints(name);
-        return slices.stream()
+        return index.endpoints(service.name(), service.isImport()).stream()
                 .mapToLong(slice -> slice.endpoints().size() * (2L + slice.ports().size()))
                 .sum();
     }
@@ -114,8 +111,7 @@ record ClusterZoneTransfer(ClusterDnsSettings settings, ClusterIndex index, Doma
     private void addHeadlessService(
             ServiceName name, boolean clusterSet, List<ResourceRecord> records) {
         DomainName owner = name(ClusterNameLookup.serviceLabels(name));
-        for (EndpointSlice slice :
-                clusterSet ? index.importedEndpoints(name) : index.endpoints(name)) {
+        for (EndpointSlice slice : index.endpoints(name, clusterSet)) {
             int weight = Math.max(1, 100 / Math.max(1, slice.endpoints().size()));
             for (Endpoint endpoint : slice.endpoints()) {
                 String cluster = clusterSet ? slice.cluster() : "";

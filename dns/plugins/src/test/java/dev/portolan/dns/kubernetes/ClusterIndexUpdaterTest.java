@@ -122,9 +122,9 @@ class ClusterIndexUpdaterTest {
         ClusterIndex rebuilt = freshUpdater.index();
         for (int service = 0; service < 5; service++) {
             var name = ServiceName.of("shop", "web-" + service);
-            assertThat(updater.index().endpoints(name))
+            assertThat(updater.index().endpoints(name, false))
                     .as("seed %s", seed)
-                    .containsExactlyInAnyOrderElementsOf(rebuilt.endpoints(name));
+                    .containsExactlyInAnyOrderElementsOf(rebuilt.endpoints(name, false));
         }
         for (int host = 0; host < 255; host++) {
             InetAddress address = InetAddress.ofLiteral("10.1.0." + host);
