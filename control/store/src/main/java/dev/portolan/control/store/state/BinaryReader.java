@@ -5,6 +5,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
+import dev.portolan.model.resource.Revision;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -13,8 +14,10 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -122,6 +125,10 @@ final class BinaryReader {
         return Instant.ofEpochSecond(readLong(), readInt());
     }
 
+    Revision readRevision() {
+        return new Revision(readLong());
+    }
+
     ResourceKey readKey() {
         ResourceType type =
                 readInterned(TYPES, 2, () -> new ResourceType(readString(), readString()));
@@ -140,6 +147,15 @@ final class BinaryReader {
 
     <T> Optional<T> readOptional(Supplier<T> reader) {
         return readTag() == 1 ? Optional.of(reader.get()) : Optional.empty();
+    }
+
+    <T> List<T> readList(Supplier<T> reader) {
+        // Not presized, so that a corrupt count cannot cause a huge allocation.
+        List<T> elements = new ArrayList<>();
+        for (int remaining = readCount(); remaining > 0; remaining--) {
+            elements.add(reader.get());
+        }
+        return elements;
     }
 
     void expectEnd() {

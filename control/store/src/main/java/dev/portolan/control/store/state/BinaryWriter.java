@@ -9,6 +9,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -71,6 +72,11 @@ final class BinaryWriter {
     <T> void writeOptional(Optional<T> value, Consumer<T> writer) {
         writeTag(value.isPresent() ? 1 : 0);
         value.ifPresent(writer);
+    }
+
+    <T> void writeList(Collection<T> elements, Consumer<T> writer) {
+        writeNumber(elements.size());
+        elements.forEach(writer);
     }
 
     private interface IoAction {

@@ -50,8 +50,7 @@ public final class CommandCodec {
         switch (request.command()) {
             case StoreCommand.Transact transact -> {
                 out.writeTag(TRANSACT);
-                out.writeNumber(transact.writes().size());
-                transact.writes().forEach(write -> encodeWrite(out, write));
+                out.writeList(transact.writes(), write -> encodeWrite(out, write));
             }
             case StoreCommand.CommitPlan plan -> {
                 out.writeTag(COMMIT_PLAN);
@@ -89,8 +88,7 @@ public final class CommandCodec {
             case StoreCommand.RaiseLevel raise -> {
                 out.writeTag(RAISE_LEVEL);
                 out.writeNumber(raise.level().value());
-                out.writeNumber(raise.nodes().size());
-                raise.nodes().forEach(out::writeString);
+                out.writeList(raise.nodes(), out::writeString);
             }
             case StoreCommand.OpenSession open -> {
                 out.writeTag(OPEN_SESSION);
@@ -176,14 +174,10 @@ public final class CommandCodec {
                     new Write.Update(
                             in.readKey(),
                             Document.packed(in.readBytes()),
-                            decodeOptionalRevision(in));
-            case DELETE -> new Write.Delete(in.readKey(), decodeOptionalRevision(in));
+                            in.readOptional(in::readRevision));
+            case DELETE -> new Write.Delete(in.readKey(), in.readOptional(in::readRevision));
             default -> throw new StateFormatException("unknown write tag " + tag);
         };
-    }
-
-    private static Optional<Revision> decodeOptionalRevision(BinaryReader in) {
-        return in.readOptional(() -> new Revision(in.readLong()));
     }
 
     private static void encodeCommit(BinaryWriter out, PlanCommitter.Commit commit) {
@@ -198,13 +192,13 @@ public final class CommandCodec {
     private static PlanCommitter.Commit decodeCommit(BinaryReader in) {
         ResourceKey key = in.readKey();
         Document placement = Document.packed(in.readBytes());
-        Optional<Revision> expected = decodeOptionalRevision(in);
+        Optional<Revision> expected = in.readOptional(in::readRevision);
         return new PlanCommitter.Commit(
                 key,
                 placement,
                 expected,
                 in.readKey(),
-                new Revision(in.readLong()),
+                in.readRevision(),
                 new Term(in.readLong()));
     }
 
@@ -238,12 +232,7 @@ public final class CommandCodec {
     /** Decodes a level change, and fails if this version does not support the level. */
     private static StoreCommand.RaiseLevel decodeRaiseLevel(BinaryReader in) {
         FeatureLevel level = new FeatureLevel(in.readInt()).requireSupported();
-        int count = in.readCount();
-        List<String> nodes = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            nodes.add(in.readString());
-        }
-        return new StoreCommand.RaiseLevel(level, nodes);
+        return new StoreCommand.RaiseLevel(level, in.readList(in::readString));
     }
 
     static void encodeLimits(BinaryWriter out, RetentionLimits limits) {

@@ -15,9 +15,9 @@ import dev.portolan.model.volume.EpochStore;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The binary format of cached command results in a snapshot. Objects are stored as references, by
@@ -77,30 +77,23 @@ final class ResultCodec {
     }
 
     static StoreResult read(BinaryReader in, Function<Revision, StoredObject> objectByRevision) {
+        Supplier<StoredObject> readObject = () -> objectByRevision.apply(in.readRevision());
         int tag = in.readTag();
         return switch (tag) {
-            case WRITTEN -> {
-                Revision revision = new Revision(in.readLong());
-                int count = in.readCount();
-                List<StoredObject> written = new ArrayList<>();
-                for (int i = 0; i < count; i++) {
-                    written.add(objectByRevision.apply(new Revision(in.readLong())));
-                }
-                yield new StoreResult.WriteResult(new WriteOutcome.Written(revision, written));
-            }
+            case WRITTEN ->
+                    new StoreResult.WriteResult(
+                            new WriteOutcome.Written(in.readRevision(), in.readList(readObject)));
             case ALREADY_EXISTS ->
                     new StoreResult.WriteResult(
-                            new WriteOutcome.AlreadyExists(
-                                    objectByRevision.apply(new Revision(in.readLong()))));
+                            new WriteOutcome.AlreadyExists(readObject.get()));
             case NOT_FOUND -> new StoreResult.WriteResult(new WriteOutcome.NotFound(in.readKey()));
             case CONFLICT ->
                     new StoreResult.WriteResult(
-                            new WriteOutcome.Conflict(
-                                    objectByRevision.apply(new Revision(in.readLong())),
-                                    new Revision(in.readLong())));
+                            new WriteOutcome.Conflict(readObject.get(),
+                                    in.readRevision()));
             case COMMITTED ->
                     new StoreResult.PlanResult(
-                            new PlanCommitter.Committed(new Revision(in.readLong())));
+                            new PlanCommitter.Committed(in.readRevision()));
             case REFUSED ->
                     new StoreResult.PlanResult(new PlanCommitter.Refused(readShortages(in)));
             case OVER_QUOTA ->
@@ -152,8 +145,7 @@ final class ResultCodec {
             case WriteOutcome.Written written -> {
                 out.writeTag(WRITTEN);
                 out.writeNumber(written.revision().value());
-                out.writeNumber(written.objects().size());
-                written.objects().forEach(object -> out.writeNumber(object.revision().value()));
+                out.writeList(written.objects(), object -> out.writeNumber(object.revision().value()));
             }
             case WriteOutcome.AlreadyExists exists -> {
                 out.writeTag(ALREADY_EXISTS);
@@ -179,19 +171,11 @@ final class ResultCodec {
             }
             case PlanCommitter.Refused refused -> {
                 out.writeTag(REFUSED);
-                out.writeNumber(refused.shortages().size());
-                refused.shortages()
-                        .forEach(shortage -> {
-                            out.writeString(shortage.cluster().value());
-                            out.writeString(shortage.resource());
-                            out.writeResources(shortage.requested());
-                            out.writeResources(shortage.free());
-                        });
+                out.writeList(refused.shortages(), shortage -> write(out, shortage));
             }
             case PlanCommitter.OverQuota overQuota -> {
                 out.writeTag(OVER_QUOTA);
-                out.writeNumber(overQuota.violations().size());
-                overQuota.violations().forEach(quotaViolation -> write(out, quotaViolation));
+                out.writeList(overQuota.violations(), violation -> write(out, violation));
             }
             case PlanCommitter.Stale stale -> {
                 out.writeTag(STALE);
@@ -226,10 +210,15 @@ final class ResultCodec {
         out.writeResources(quotaViolation.requested());
     }
 
+    private static void write(BinaryWriter out, CapacityShortage shortage) {
+        out.writeString(shortage.cluster().value());
+        out.writeString(shortage.resource());
+        out.writeResources(shortage.requested());
+        out.writeResources(shortage.free());
+    }
+
     private static List<QuotaViolation> readExcesses(BinaryReader in) {
-        int count = in.readCount();
-        List<QuotaViolation> excesses = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
+        return in.readList(() -> {
             QuotaLimit limit =
                     new QuotaLimit(
                             Namespace.of(in.readString()),
@@ -238,22 +227,16 @@ final class ResultCodec {
                             new HardLimit(in.readString(), in.readLong()),
                             in.readLong(),
                             in.readLong());
-            excesses.add(new QuotaViolation(limit, in.readResources()));
-        }
-        return excesses;
+            return new QuotaViolation(limit, in.readResources());
+        });
     }
 
     private static List<CapacityShortage> readShortages(BinaryReader in) {
-        int count = in.readCount();
-        List<CapacityShortage> shortages = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            shortages.add(
+        return in.readList(() ->
                     new CapacityShortage(
                             new ClusterName(in.readString()),
                             in.readString(),
                             in.readResources(),
                             in.readResources()));
-        }
-        return shortages;
     }
 }

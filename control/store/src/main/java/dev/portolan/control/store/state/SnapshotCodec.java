@@ -54,10 +54,8 @@ public final class SnapshotCodec {
         out.writeNumber(state.objects().size());
         state.objects().values().forEach(object -> out.writeNumber(object.revision().value()));
         writeHistory(out, state.history().events());
-        out.writeNumber(state.grants().size());
-        state.grants().values().forEach(grant -> ResultCodec.write(out, grant));
-        out.writeNumber(state.leases().size());
-        state.leases().values().forEach(lease -> ResultCodec.write(out, lease));
+        out.writeList(state.grants().values(), grant -> ResultCodec.write(out, grant));
+        out.writeList(state.leases().values(), lease -> ResultCodec.write(out, lease));
         writeSessions(out, state.sessions());
     }
 
@@ -87,9 +85,9 @@ public final class SnapshotCodec {
                     "a snapshot has format " + format + ", this version reads " + FORMAT);
         }
         StateMachineConfig config = readConfig(in);
-        Revision revision = new Revision(in.readLong());
+        Revision revision = in.readRevision();
         Term term = new Term(in.readLong());
-        Revision compactedRevision = new Revision(in.readLong());
+        Revision compactedRevision = in.readRevision();
         Map<Revision, StoredObject> versions = readVersions(in);
         PersistentSortedMap<ResourceKey, StoredObject> objects = readObjects(in, versions);
         CapacityLedger ledger = CapacityLedger.of(objects.values());
@@ -149,9 +147,7 @@ public final class SnapshotCodec {
                         .forEach(object -> versions.put(object.revision(), object));
             }
         }
-        out.writeNumber(versions.size());
-        versions.values()
-                .forEach(object -> {
+        out.writeList(versions.values(), object -> {
                     out.writeKey(object.key());
                     out.writeNumber(object.created().value());
                     out.writeNumber(object.revision().value());
@@ -166,8 +162,8 @@ public final class SnapshotCodec {
             StoredObject object =
                     new StoredObject(
                             in.readKey(),
-                            new Revision(in.readLong()),
-                            new Revision(in.readLong()),
+                            in.readRevision(),
+                            in.readRevision(),
                             Document.packed(in.readBytes()));
             versions.put(object.revision(), object);
         }
@@ -179,7 +175,7 @@ public final class SnapshotCodec {
         List<Map.Entry<ResourceKey, StoredObject>> objects = new ArrayList<>();
         int count = in.readCount();
         for (int i = 0; i < count; i++) {
-            StoredObject object = requireVersion(versions, new Revision(in.readLong()));
+            StoredObject object = requireVersion(versions, in.readRevision());
             objects.add(Map.entry(object.key(), object));
         }
         try {
@@ -190,8 +186,7 @@ public final class SnapshotCodec {
     }
 
     private static void writeHistory(BinaryWriter out, List<WatchEvent> events) {
-        out.writeNumber(events.size());
-        events.forEach(event -> {
+        out.writeList(events, event -> {
             out.writeTag(tag(event.type()));
             out.writeNumber(event.revision().value());
             out.writeNumber(event.object().revision().value());
@@ -209,10 +204,10 @@ public final class SnapshotCodec {
         int count = in.readCount();
         for (int i = 0; i < count; i++) {
             WatchEvent.Type type = eventType(in.readTag());
-            Revision revision = new Revision(in.readLong());
-            StoredObject object = requireVersion(versions, new Revision(in.readLong()));
+            Revision revision = in.readRevision();
+            StoredObject object = requireVersion(versions, in.readRevision());
             Optional<StoredObject> previous =
-                    in.readOptional(() -> requireVersion(versions, new Revision(in.readLong())));
+                    in.readOptional(() -> requireVersion(versions, in.readRevision()));
             history = history.append(new WatchEvent(type, revision, object, previous), limits);
         }
         return history;
@@ -220,9 +215,7 @@ public final class SnapshotCodec {
 
     private static PersistentSortedMap<GroupName, Grant> readGrants(BinaryReader in) {
         PersistentSortedMap<GroupName, Grant> grants = PersistentSortedMap.empty();
-        int count = in.readCount();
-        for (int i = 0; i < count; i++) {
-            Grant grant = ResultCodec.readGrant(in);
+        for (Grant grant : in.readList(() -> ResultCodec.readGrant(in))) {
             grants = grants.put(grant.group(), grant);
         }
         return grants;
@@ -230,9 +223,7 @@ public final class SnapshotCodec {
 
     private static PersistentSortedMap<String, Lease> readLeases(BinaryReader in) {
         PersistentSortedMap<String, Lease> leases = PersistentSortedMap.empty();
-        int count = in.readCount();
-        for (int i = 0; i < count; i++) {
-            Lease lease = ResultCodec.readLease(in);
+        for (Lease lease : in.readList(() -> ResultCodec.readLease(in))) {
             leases = leases.put(lease.name(), lease);
         }
         return leases;
