@@ -79,7 +79,7 @@ public record RaftMembership(List<RaftMember> all) {
     }
 
     /** Returns true if a majority of the voters satisfies the condition. */
-    boolean hasQuorum(Predicate<RaftMember> condition) {
+    public boolean hasQuorum(Predicate<RaftMember> condition) {
         int voters = 0;
         int matching = 0;
         for (RaftMember member : all) {

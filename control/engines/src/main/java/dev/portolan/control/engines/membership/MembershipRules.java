@@ -78,7 +78,7 @@ public final class MembershipRules {
                             + " another, and wait until it votes");
         }
         QuorumHealth health = new QuorumHealth(status, electionTimeout);
-        if (!QuorumHealth.hasQuorum(remaining, health::isActive)) {
+        if (!remaining.hasQuorum(health::isActive)) {
             // --force does not override this: neither the change nor its reversal could ever be
             // committed.
             return MembershipDecision.denied(
@@ -90,7 +90,7 @@ public final class MembershipRules {
                             + "; bring back or remove the unresponsive nodes first");
         }
         boolean isNeeded = member.get().isVoter() && health.isReady(member.get());
-        if (!force && isNeeded && !QuorumHealth.hasQuorum(remaining, health::isReady)) {
+        if (!force && isNeeded && !remaining.hasQuorum(health::isReady)) {
             return MembershipDecision.denied(
                     Reason.UNSAFE,
                     "removing "

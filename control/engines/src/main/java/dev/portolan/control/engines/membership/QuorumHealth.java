@@ -1,13 +1,11 @@
 package dev.portolan.control.engines.membership;
 
 import dev.portolan.control.raft.RaftMember;
-import dev.portolan.control.raft.RaftMembership;
 import dev.portolan.control.raft.RaftStatus;
 import dev.portolan.control.raft.RaftStatus.Progress;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -43,10 +41,6 @@ record QuorumHealth(RaftStatus status, Duration electionTimeout) {
 
     long lag(RaftMember member) {
         return status.lastLog().index() - progress(member).matchIndex();
-    }
-
-    static boolean hasQuorum(RaftMembership membership, Predicate<RaftMember> condition) {
-        return membership.voters().stream().filter(condition).count() >= membership.quorumSize();
     }
 
     /** Returns a text such as {@code b is 120000 entries behind, c has been silent for 12 s}. */
