@@ -35,8 +35,6 @@ import java.util.stream.Collectors;
  * answered. Share it between threads through a volatile reference.
  */
 public final class ServiceCatalog {
-    /** A spillover threshold that no load reaches. */
-    public static final int NEVER_OVERLOADED = RoutingPreference.NEVER_OVERLOADED;
 
     public static final ServiceCatalog EMPTY =
             new ServiceCatalog(

@@ -32,7 +32,9 @@ record ClusterNameServers(
                         .ifPresent(service -> addInternalTargets(service, slice, servers));
             }
         }
-        return servers.isEmpty() ? localTargets(DEFAULT_LABELS) : servers;
+        return servers.isEmpty()
+                ? localAddresses.stream().map(ip -> new Target(DEFAULT_LABELS, ip, 0)).toList()
+                : servers;
     }
 
     private void addInternalTargets(Service service, EndpointSlice slice, List<Target> servers) {
@@ -60,9 +62,5 @@ record ClusterNameServers(
             }
         }
         return servers.isEmpty() ? localAddresses : servers;
-    }
-
-    private List<Target> localTargets(List<String> labels) {
-        return localAddresses.stream().map(address -> new Target(labels, address, 0)).toList();
     }
 }

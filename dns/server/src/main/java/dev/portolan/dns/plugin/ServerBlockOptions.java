@@ -18,8 +18,4 @@ public record ServerBlockOptions(int maxUdpBytes, AnswerRules rules, BooleanSupp
         implements ServerBlockOptionsBuilder.With {
     public static final ServerBlockOptions DEFAULT =
             new ServerBlockOptions(Integer.MAX_VALUE, AnswerRules.COREDNS, () -> true);
-
-    public ServerBlockOptions enabledWhile(BooleanSupplier condition) {
-        return new ServerBlockOptions(maxUdpBytes, rules, condition);
-    }
 }

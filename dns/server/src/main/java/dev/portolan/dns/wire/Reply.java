@@ -70,7 +70,7 @@ public record Reply(
 
     /** Returns a marker that makes the server drop the query without responding. */
     public static Reply drop(String source) {
-        return empty(ResponseCode.NOERROR, 0, source, "").with(Audience.NONE);
+        return empty(ResponseCode.NOERROR, 0, source, "").withAudience(Audience.NONE);
     }
 
     public Reply {
@@ -175,10 +175,6 @@ public record Reply(
         return with().options(extended).build();
     }
 
-    private Reply with(Audience newAudience) {
-        return withAudience(newAudience);
-    }
-
     /** Returns a copy that is signed after encoding. */
     public Reply with(MessageSigner newSigner) {
         return withSigner(Optional.of(newSigner));
@@ -186,12 +182,12 @@ public record Reply(
 
     /** Returns a client-specific copy that may be reused for the clients in {@code scope}. */
     public Reply forClients(ClientScope scope) {
-        return with(new Audience(Optional.of(scope)));
+        return withAudience(new Audience(Optional.of(scope)));
     }
 
     /** Returns a copy that must not be reordered or reused for other clients. */
     public Reply forThisClientOnly() {
-        return with(Audience.THIS_CLIENT);
+        return withAudience(Audience.THIS_CLIENT);
     }
 
     public boolean authoritative() {

@@ -51,7 +51,7 @@ public record ZoneResponder(String source, List<DomainName> fallthrough, AnswerR
             return notLoaded();
         }
         ZoneAnswer answer = zone.get().lookup(query.name(), query.type(), query.dnssecOk(), rules);
-        if (answer.isUnknownName() && fallsThrough(query.name())) {
+        if (answer.isUnknownName() && query.name().isWithinAny(fallthrough)) {
             return next.handle(request);
         }
         Reply reply =
@@ -65,10 +65,6 @@ public record ZoneResponder(String source, List<DomainName> fallthrough, AnswerR
                 ? appendCnameTarget(
                         reply, request.lookup(answer.externalTarget().get(), query.type()))
                 : reply;
-    }
-
-    private boolean fallsThrough(DomainName name) {
-        return name.isWithinAny(fallthrough);
     }
 
     /**

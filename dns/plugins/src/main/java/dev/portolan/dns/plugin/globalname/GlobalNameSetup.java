@@ -2,6 +2,7 @@ package dev.portolan.dns.plugin.globalname;
 
 import dev.portolan.discovery.client.Cidr;
 import dev.portolan.discovery.client.ClientLocation;
+import dev.portolan.discovery.routing.RoutingPreference;
 import dev.portolan.dns.catalog.CatalogSource;
 import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.corefile.Directive;
@@ -27,9 +28,6 @@ import java.util.Optional;
 public final class GlobalNameSetup implements PluginSetup {
     static final String NAME = "globalname";
 
-    /** A percentage that no member cluster's utilization reaches. */
-    private static final int SPILL_DISABLED = 101;
-
     private final CatalogSource catalog;
     private final ClientLocation externalClientLocation;
 
@@ -47,7 +45,7 @@ public final class GlobalNameSetup implements PluginSetup {
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
         List<GlobalZone.NameServer> nameServers = new ArrayList<>();
-        int spillPercent = SPILL_DISABLED;
+        int spillPercent = RoutingPreference.NEVER_OVERLOADED;
         List<DomainName> fallthrough = List.of();
         for (Directive line : directive.block()) {
             switch (line.keyword()) {

@@ -32,7 +32,7 @@ public final class LoopSetup implements PluginSetup {
                         DomainName.below(zone, randomLabel(random), randomLabel(random)),
                         RETRY_INTERVAL);
         input.context().addTask(plugin::start);
-        input.context().configureBlock(options -> options.enabledWhile(() -> !plugin.isLooping()));
+        input.context().configureBlock(options -> options.withEnabled(() -> !plugin.isLooping()));
         input.context().readyWhen("loop", () -> !plugin.isLooping());
         return Optional.of(plugin);
     }

@@ -1,6 +1,5 @@
 package dev.portolan.dns.plugin.portolan;
 
-import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.routing.RoutingPreference;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.zone.AnswerRules;
@@ -51,7 +50,7 @@ record PortolanPluginSettings(
 
         static final AnswerOptions DEFAULT =
                 new AnswerOptions(
-                        ServiceCatalog.NEVER_OVERLOADED,
+                        RoutingPreference.NEVER_OVERLOADED,
                         RoutingPreference.Nearest.FIRST,
                         Integer.MAX_VALUE,
                         false,

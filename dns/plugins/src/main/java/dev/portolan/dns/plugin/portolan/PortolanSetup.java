@@ -1,6 +1,5 @@
 package dev.portolan.dns.plugin.portolan;
 
-import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.discovery.routing.RoutingPreference;
 import dev.portolan.dns.catalog.CatalogSource;
@@ -76,7 +75,7 @@ public final class PortolanSetup implements PluginSetup {
         NamingSchema schema = NamingSchema.MCS;
         int ttl = DEFAULT_TTL_SECONDS;
         boolean servesEndpoints = true;
-        int spillPercent = ServiceCatalog.NEVER_OVERLOADED;
+        int spillPercent = RoutingPreference.NEVER_OVERLOADED;
         RoutingPreference.Policy policy = RoutingPreference.Nearest.FIRST;
         int maxAnswers = Integer.MAX_VALUE;
         boolean ecsEnabled = false;

@@ -46,7 +46,7 @@ final class TemplateMetrics {
     void countMatch(TemplateMatch match) {
         matches.computeIfAbsent(
                         MatchLabels.of(match),
-                        labels -> counter("coredns_template_matches", labels.tags(view)))
+                        labels -> registry.counter("coredns_template_matches", labels.tags(view)))
                 .increment();
     }
 
@@ -64,10 +64,6 @@ final class TemplateMetrics {
                 MatchLabels.of(match)
                         .tags(view)
                         .and("section", section, "template", template.toString());
-        counter(name, tags).increment();
-    }
-
-    private Counter counter(String name, Tags tags) {
-        return Counter.builder(name).tags(tags).register(registry);
+        registry.counter(name, tags).increment();
     }
 }

@@ -35,7 +35,7 @@ final class TsigPlugin implements Plugin {
     public Reply serve(Request request, QueryHandler next) {
         Query query = request.query();
         // Internal lookups, such as following a CNAME, need no signature.
-        if (request.depth() > 0 || !settings.covers(query.name())) {
+        if (request.depth() > 0 || !query.name().isWithinAny(settings.zones())) {
             return next.handle(request);
         }
         if (query.signed().isEmpty()) {

@@ -39,10 +39,6 @@ record TsigSettings(
         }
     }
 
-    boolean covers(DomainName name) {
-        return name.isWithinAny(zones);
-    }
-
     boolean mustBeSigned(Query query) {
         return requiredTypes.contains(query.type()) || requiredOpcodes.contains(query.opcode());
     }
