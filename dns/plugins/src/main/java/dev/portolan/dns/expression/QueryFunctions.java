@@ -4,8 +4,8 @@ import dev.portolan.discovery.client.Cidr;
 import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.plugin.IpLiteral;
 import dev.portolan.dns.plugin.Request;
-import dev.portolan.dns.wire.EdnsOption;
 import dev.portolan.dns.wire.Query;
+import dev.portolan.dns.wire.QueryEncoder;
 import dev.portolan.dns.wire.RecordClass;
 import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.ReplyEncoder;
@@ -20,8 +20,6 @@ import java.util.function.Function;
  * client_ip()}.
  */
 public final class QueryFunctions {
-    private static final int FIXED_QUERY_BYTES = 16;
-    private static final int OPT_RECORD_BYTES = 11;
 
     private QueryFunctions() {}
 
@@ -101,14 +99,7 @@ public final class QueryFunctions {
 
     /** Computes the wire size of the query from its parsed form. */
     private static long querySizeBytes(Query query) {
-        int length = FIXED_QUERY_BYTES + query.name().length();
-        if (query.edns().isPresent()) {
-            length += OPT_RECORD_BYTES;
-            for (EdnsOption option : query.edns().get().options()) {
-                length += 4 + option.data().length;
-            }
-        }
-        return length;
+        return QueryEncoder.unsignedLength(query);
     }
 
     /** Returns the size of the largest response that the client accepts. */

@@ -4,53 +4,42 @@ import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.EdnsOption;
 import dev.portolan.dns.wire.HeaderFlags;
 import dev.portolan.dns.wire.Query;
+import dev.portolan.dns.wire.QueryEncoder;
 import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
 
+import java.util.Optional;
 import org.xbill.DNS.EDNSOption;
-import org.xbill.DNS.GenericEDNSOption;
 import org.xbill.DNS.Header;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.OPTRecord;
+import org.xbill.DNS.Opcode;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
 /** A query encoded for an upstream server, with a new message ID to resist spoofing (RFC 5452). */
 public final class UpstreamQuery {
-    private static final short UDP_PAYLOAD_BYTES = 1232;
+    private static final int UDP_PAYLOAD_BYTES = 1232;
     private static final int FORWARDED_FLAGS =
             HeaderFlags.RECURSION_DESIRED
                     | HeaderFlags.CHECKING_DISABLED
                     | HeaderFlags.AUTHENTIC_DATA;
-    private static final int DNSSEC_OK = 0x8000;
     private static final int PADDING_OPTION = 12;
     private static final int HEADER_BYTES = 12;
     private static final int SCOPE_PREFIX_OFFSET = 3;
 
-    /** The size of a question without its name, and of an OPT record without options. */
-    private static final int QUESTION_BYTES = 4;
-
-    private static final int OPT_BYTES = 11;
-
-    /** One question, no answer, no authority, and the OPT record. */
-    private static final byte[] SECTION_COUNTS = {0, 1, 0, 0, 0, 0, 0, 1};
-
-    private final int id;
     private final Query query;
     private final byte[] bytes;
 
-    private UpstreamQuery(int id, Query query, byte[] bytes) {
-        this.id = id;
+    private UpstreamQuery(Query query) {
         this.query = query;
-        this.bytes = bytes;
+        this.bytes = QueryEncoder.encode(query);
     }
 
     /**
@@ -59,17 +48,17 @@ public final class UpstreamQuery {
      * @param id a random message ID
      */
     public static UpstreamQuery of(Query query, int id) {
-        byte[] options = forwardedOptions(query);
-        int length =
-                HEADER_BYTES + query.name().length() + QUESTION_BYTES + OPT_BYTES + options.length;
-        ByteBuffer message = ByteBuffer.allocate(length);
-        message.putShort((short) id).putShort((short) (query.flags() & FORWARDED_FLAGS));
-        message.put(SECTION_COUNTS).put(query.name().toWire());
-        message.putShort((short) query.type()).putShort((short) query.recordClass());
-        message.put((byte) 0).putShort((short) RecordType.OPT).putShort(UDP_PAYLOAD_BYTES);
-        message.putInt(query.dnssecOk() ? DNSSEC_OK : 0);
-        message.putShort((short) options.length).put(options);
-        return new UpstreamQuery(id, query, message.array());
+        var edns = new Query.Edns(UDP_PAYLOAD_BYTES, 0, query.dnssecOk(), forwardedOptions(query));
+        var forwarded =
+                new Query(
+                        id,
+                        Opcode.QUERY,
+                        query.flags() & FORWARDED_FLAGS,
+                        query.name(),
+                        query.type(),
+                        query.recordClass(),
+                        Optional.of(edns));
+        return new UpstreamQuery(forwarded);
     }
 
     /** Returns the encoded message. Callers must not modify the array. */
@@ -77,18 +66,16 @@ public final class UpstreamQuery {
         return bytes;
     }
 
-    /** Encodes the client's EDNS options without the hop-by-hop ones. */
-    private static byte[] forwardedOptions(Query query) {
-        var options = new ByteArrayOutputStream(0);
+    /** Returns the client's EDNS options without the hop-by-hop ones. */
+    private static List<EdnsOption> forwardedOptions(Query query) {
+        List<EdnsOption> options = new ArrayList<>();
         for (EdnsOption option : query.edns().map(Query.Edns::options).orElse(List.of())) {
             switch (option.code()) {
                 case EdnsOption.COOKIE, EdnsOption.TCP_KEEPALIVE, PADDING_OPTION -> {}
-                default ->
-                        options.writeBytes(
-                                new GenericEDNSOption(option.code(), option.data()).toWire());
+                default -> options.add(option);
             }
         }
-        return options.toByteArray();
+        return options;
     }
 
     /**
@@ -115,7 +102,7 @@ public final class UpstreamQuery {
     /** Returns true if the message is a response with this query's ID. */
     public boolean isAnsweredBy(byte[] response, int length) {
         return length >= HEADER_BYTES
-                && ((response[0] & 0xff) << 8 | (response[1] & 0xff)) == id
+                && ((response[0] & 0xff) << 8 | (response[1] & 0xff)) == query.id()
                 && (response[2] & 0x80) != 0;
     }
 

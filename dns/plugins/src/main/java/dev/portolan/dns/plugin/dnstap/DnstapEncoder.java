@@ -9,6 +9,7 @@ import dev.portolan.dns.plugin.dnstap.proto.Message;
 import dev.portolan.dns.plugin.dnstap.proto.SocketFamily;
 import dev.portolan.dns.plugin.dnstap.proto.SocketProtocol;
 import dev.portolan.dns.wire.Query;
+import dev.portolan.dns.wire.QueryEncoder;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ReplyEncoder;
 
@@ -44,7 +45,7 @@ final class DnstapEncoder {
             Message.Builder message = newMessage(event, queryType);
             if (settings.full()) {
                 message.setQueryMessage(
-                        ByteString.copyFrom(DnstapQueryEncoder.encode(event.query())));
+                        ByteString.copyFrom(QueryEncoder.encode(event.query())));
             }
             output.write(envelope(event, message));
         }

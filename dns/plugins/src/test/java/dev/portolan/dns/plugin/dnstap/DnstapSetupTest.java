@@ -10,6 +10,7 @@ import dev.portolan.dns.wire.EdnsOption;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.QueryDecoder;
 
+import dev.portolan.dns.wire.QueryEncoder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -73,7 +74,7 @@ class DnstapSetupTest {
         var random = new SplittableRandom(seed);
         for (int i = 0; i < 1000; i++) {
             Query query = randomQuery(random);
-            byte[] message = DnstapQueryEncoder.encode(query);
+            byte[] message = QueryEncoder.encode(query);
 
             assertThat(QueryDecoder.decode(message, message.length))
                     .as("seed %s, query %s", seed, i)

@@ -1,8 +1,4 @@
-package dev.portolan.dns.plugin.dnstap;
-
-import dev.portolan.dns.wire.EdnsOption;
-import dev.portolan.dns.wire.Query;
-import dev.portolan.dns.wire.RecordType;
+package dev.portolan.dns.wire;
 
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -11,48 +7,47 @@ import java.util.Optional;
  * Re-encodes a parsed query in wire format: header, question and OPT record. A TSIG-signed query is
  * returned as it was received.
  */
-final class DnstapQueryEncoder {
+public final class QueryEncoder {
     private static final int HEADER_BYTES = 12;
     private static final int QUESTION_FIXED_BYTES = 4;
     private static final int OPT_FIXED_BYTES = 11;
     private static final int OPTION_HEADER_BYTES = 4;
     private static final int DNSSEC_OK = 0x8000;
 
-    private DnstapQueryEncoder() {}
+    private QueryEncoder() {}
 
-    static byte[] encode(Query query) {
+    public static byte[] encode(Query query) {
         if (query.signed().isPresent()) {
             return query.signed().get().toWire();
         }
-        byte[] name = query.name().toWire();
         Optional<Query.Edns> edns = query.edns();
-        int length =
-                HEADER_BYTES
-                        + name.length
-                        + QUESTION_FIXED_BYTES
-                        + edns.map(DnstapQueryEncoder::optRecordLength).orElse(0);
         ByteBuffer message =
-                ByteBuffer.allocate(length)
+                ByteBuffer.allocate(unsignedLength(query))
                         .putShort((short) query.id())
                         .putShort((short) (query.opcode() << 11 | query.flags()))
                         .putShort((short) 1)
                         .putInt(0)
                         .putShort((short) (edns.isPresent() ? 1 : 0))
-                        .put(name)
+                        .put(query.name().wire())
                         .putShort((short) query.type())
                         .putShort((short) query.recordClass());
         edns.ifPresent(opt -> writeOptRecord(message, opt));
         return message.array();
     }
 
-    private static int optRecordLength(Query.Edns edns) {
-        return OPT_FIXED_BYTES + optionsLength(edns);
+    /** Returns the size of the encoded query in bytes, without any TSIG record. */
+    public static int unsignedLength(Query query) {
+        Optional<Query.Edns> edns = query.edns();
+        int optBytes = edns.isPresent() ? OPT_FIXED_BYTES + optionsLength(edns.get()) : 0;
+        return HEADER_BYTES + query.name().length() + QUESTION_FIXED_BYTES + optBytes;
     }
 
     private static int optionsLength(Query.Edns edns) {
-        return edns.options().stream()
-                .mapToInt(option -> OPTION_HEADER_BYTES + option.data().length)
-                .sum();
+        int length = 0;
+        for (EdnsOption option : edns.options()) {
+            length += OPTION_HEADER_BYTES + option.bytes().length;
+        }
+        return length;
     }
 
     private static void writeOptRecord(ByteBuffer message, Query.Edns edns) {
@@ -64,7 +59,7 @@ final class DnstapQueryEncoder {
                 .putShort((short) (edns.dnssecOk() ? DNSSEC_OK : 0))
                 .putShort((short) optionsLength(edns));
         for (EdnsOption option : edns.options()) {
-            byte[] data = option.data();
+            byte[] data = option.bytes();
             message.putShort((short) option.code()).putShort((short) data.length).put(data);
         }
     }
