@@ -121,6 +121,11 @@ public record Query(
         return type == RecordType.AXFR || type == RecordType.IXFR;
     }
 
+    /** Returns the first EDNS option with this code. */
+    public Optional<EdnsOption> option(int code) {
+        return edns.isPresent() ? edns.get().option(code) : Optional.empty();
+    }
+
     public boolean recursionDesired() {
         return (flags & HeaderFlags.RECURSION_DESIRED) != 0;
     }

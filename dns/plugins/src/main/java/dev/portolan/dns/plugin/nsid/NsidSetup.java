@@ -8,7 +8,6 @@ import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.SetupInput;
 import dev.portolan.dns.wire.EdnsOption;
-import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.Reply;
 
 import java.nio.charset.StandardCharsets;
@@ -54,8 +53,7 @@ public final class NsidSetup implements PluginSetup {
         @Override
         public Reply serve(Request request, QueryHandler next) {
             Reply reply = next.handle(request);
-            Optional<Query.Edns> edns = request.query().edns();
-            return edns.isPresent() && edns.get().option(EdnsOption.NSID).isPresent()
+            return request.query().option(EdnsOption.NSID).isPresent()
                     ? reply.with(identifier)
                     : reply;
         }

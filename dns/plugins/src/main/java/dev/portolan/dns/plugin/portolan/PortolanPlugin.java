@@ -95,9 +95,7 @@ final class PortolanPlugin implements Plugin {
         }
         Optional<EdnsOption> option =
                 settings.answerOptions().ecsEnabled()
-                        ? request.query()
-                                .edns()
-                                .flatMap(edns -> edns.option(EdnsOption.CLIENT_SUBNET))
+                        ? request.query().option(EdnsOption.CLIENT_SUBNET)
                         : Optional.empty();
         Optional<ClientSubnet> subnet = option.flatMap(ClientSubnet::parse);
         if (option.isPresent() && subnet.isEmpty()) {
