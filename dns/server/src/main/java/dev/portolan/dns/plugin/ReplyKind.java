@@ -5,6 +5,7 @@ import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
 import dev.portolan.dns.wire.ResponseCode;
+import org.xbill.DNS.Opcode;
 
 /** CoreDNS's classification of responses. */
 public enum ReplyKind {
@@ -23,10 +24,8 @@ public enum ReplyKind {
     /** A response to a zone transfer or a NOTIFY. */
     META;
 
-    private static final int OPCODE_QUERY = 0;
-
     public static ReplyKind of(Query query, Reply reply) {
-        if (query.opcode() != OPCODE_QUERY || query.isTransfer()) {
+        if (query.opcode() != Opcode.QUERY || query.isTransfer()) {
             return META;
         }
         return switch (reply.code()) {

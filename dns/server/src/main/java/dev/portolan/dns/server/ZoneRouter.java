@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.xbill.DNS.Opcode;
 
 /**
  * The router that selects a query's server block by the longest matching zone. A DS query for a
@@ -24,8 +25,6 @@ import java.util.stream.Stream;
  * zone, the first with a matching view wins. Immutable.
  */
 final class ZoneRouter {
-    private static final int OPCODE_QUERY = 0;
-    private static final int OPCODE_NOTIFY = 4;
 
     private final String server;
     private final Map<DomainName, List<Candidate>> blocks;
@@ -120,7 +119,7 @@ final class ZoneRouter {
                 && !(servesChaos && query.recordClass() == RecordType.CLASS_CHAOS)) {
             return Optional.of(Reply.failure(ResponseCode.REFUSED, "", ""));
         }
-        if (query.opcode() != OPCODE_QUERY && query.opcode() != OPCODE_NOTIFY) {
+        if (query.opcode() != Opcode.QUERY && query.opcode() != Opcode.NOTIFY) {
             return Optional.of(Reply.failure(ResponseCode.NOTIMP, "", ""));
         }
         return Optional.empty();

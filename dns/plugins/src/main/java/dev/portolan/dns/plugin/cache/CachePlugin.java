@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.xbill.DNS.Opcode;
 
 /**
  * The {@code cache} plugin. Caches responses for their TTL, including negative ones (RFC 2308).
@@ -38,7 +39,6 @@ final class CachePlugin implements Plugin, CacheHitCounter {
     static final int MAX_BACKGROUND_REFRESHES = 1024;
 
     private static final Logger log = LoggerFactory.getLogger(CachePlugin.class);
-    private static final int OPCODE_QUERY = 0;
 
     /** The context needed to fetch a response from the next plugin and cache it. */
     private record CacheLookup(
@@ -107,7 +107,7 @@ final class CachePlugin implements Plugin, CacheHitCounter {
     @Override
     public boolean answersWithoutBlocking(Request request) {
         Query query = request.query();
-        if (query.opcode() != OPCODE_QUERY || !covers(query.name())) {
+        if (query.opcode() != Opcode.QUERY || !covers(query.name())) {
             return false;
         }
         long nowMillis = clock.millis();
@@ -118,7 +118,7 @@ final class CachePlugin implements Plugin, CacheHitCounter {
     @Override
     public Reply serve(Request request, QueryHandler next) {
         Query query = request.query();
-        if (query.opcode() != OPCODE_QUERY || !covers(query.name())) {
+        if (query.opcode() != Opcode.QUERY || !covers(query.name())) {
             return next.handle(request);
         }
         CacheMetrics counters = metrics(request.server());

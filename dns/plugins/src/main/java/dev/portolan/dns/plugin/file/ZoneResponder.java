@@ -16,6 +16,7 @@ import dev.portolan.dns.zone.ZoneAnswer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.xbill.DNS.Opcode;
 
 /**
  * Turns zone lookups into responses, and handles fallthrough, out-of-zone CNAME targets and
@@ -26,7 +27,6 @@ import java.util.Optional;
  * @param rules whether to follow CoreDNS or the RFCs where they differ
  */
 public record ZoneResponder(String source, List<DomainName> fallthrough, AnswerRules rules) {
-    private static final int OPCODE_QUERY = 0;
 
     public ZoneResponder {
         fallthrough = List.copyOf(fallthrough);
@@ -40,7 +40,7 @@ public record ZoneResponder(String source, List<DomainName> fallthrough, AnswerR
      */
     public Reply respond(Request request, Optional<Zone> zone, QueryHandler next) {
         Query query = request.query();
-        if (query.opcode() != OPCODE_QUERY) {
+        if (query.opcode() != Opcode.QUERY) {
             return Reply.failure(
                     ResponseCode.REFUSED, source, "the zone does not accept NOTIFY messages");
         }

@@ -10,13 +10,13 @@ import dev.portolan.dns.wire.ResponseCode;
 
 import java.net.InetAddress;
 import java.util.List;
+import org.xbill.DNS.Opcode;
 
 /**
  * The {@code secondary} plugin: answers from transferred zones, and refreshes a zone when one of
  * its primaries sends a NOTIFY (RFC 1996).
  */
 final class SecondaryPlugin implements Plugin {
-    private static final int OPCODE_NOTIFY = 4;
 
     private final List<ZoneGroup> groups;
 
@@ -47,7 +47,7 @@ final class SecondaryPlugin implements Plugin {
         if (longest == null) {
             return next.handle(request);
         }
-        return request.query().opcode() == OPCODE_NOTIFY
+        return request.query().opcode() == Opcode.NOTIFY
                 ? handleNotify(request, longest.group().zones(), longest.zone())
                 : longest.group().replies().respond(request, longest.zone().zone(), next);
     }
