@@ -23,7 +23,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * A list-and-watch cache of the service catalog, like a Kubernetes informer. The catalog is the
@@ -280,9 +279,8 @@ public final class CatalogInformer implements CatalogSource, AutoCloseable {
         return doubled.compareTo(MAX_BACKOFF) > 0 ? MAX_BACKOFF : doubled;
     }
 
-    /** The catalog under construction during one watch. The lock guards all fields. */
+    /** The catalog under construction during one watch. Its monitor guards all fields. */
     private final class WatchSession implements WatchListener {
-        private final ReentrantLock lock = new ReentrantLock();
         private final CatalogBuilder builder = new CatalogBuilder(slowStart);
         private Revision revision;
         private @Nullable StoreException closeReason;
@@ -293,8 +291,7 @@ public final class CatalogInformer implements CatalogSource, AutoCloseable {
 
         @Override
         public void onEvents(List<WatchEvent> events) {
-            lock.lock();
-            try {
+            synchronized (this) {
                 for (WatchEvent event : events) {
                     if (event.type() == WatchEvent.Type.DELETED) {
                         applyOrSkip(
@@ -305,19 +302,14 @@ public final class CatalogInformer implements CatalogSource, AutoCloseable {
                     }
                     revision = event.revision();
                 }
-            } finally {
-                lock.unlock();
             }
             changed.release();
         }
 
         @Override
         public void onClosed(StoreException reason) {
-            lock.lock();
-            try {
+            synchronized (this) {
                 closeReason = reason;
-            } finally {
-                lock.unlock();
             }
             changed.release();
         }
@@ -330,8 +322,7 @@ public final class CatalogInformer implements CatalogSource, AutoCloseable {
             applyOrSkip(object, () -> builder.put(object));
         }
 
-        private void applyOrSkip(StoredObject object, Runnable change) {
-            lock.lock();
+        private synchronized void applyOrSkip(StoredObject object, Runnable change) {
             try {
                 change.run();
             } catch (RuntimeException e) {
@@ -339,46 +330,24 @@ public final class CatalogInformer implements CatalogSource, AutoCloseable {
                         "event=dns-catalog-unreadable object={} detail={}",
                         object.key(),
                         e.getMessage());
-            } finally {
-                lock.unlock();
             }
         }
 
-        ServiceCatalog build() {
-            lock.lock();
-            try {
-                return builder.build(revision, clock.instant());
-            } finally {
-                lock.unlock();
-            }
+        synchronized ServiceCatalog build() {
+            return builder.build(revision, clock.instant());
         }
 
-        Optional<Instant> nextStep() {
-            lock.lock();
-            try {
-                return builder.nextRebuildAt();
-            } finally {
-                lock.unlock();
-            }
+        synchronized Optional<Instant> nextStep() {
+            return builder.nextRebuildAt();
         }
 
-        boolean isClosed() {
-            lock.lock();
-            try {
-                return closeReason != null;
-            } finally {
-                lock.unlock();
-            }
+        synchronized boolean isClosed() {
+            return closeReason != null;
         }
 
-        void throwIfClosed() {
-            lock.lock();
-            try {
-                if (closeReason != null) {
-                    throw closeReason;
-                }
-            } finally {
-                lock.unlock();
+        synchronized void throwIfClosed() {
+            if (closeReason != null) {
+                throw closeReason;
             }
         }
     }

@@ -6,15 +6,15 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 
 /**
  * An LRU cache of RRSIG records, keyed by the content of the RRset that they cover. Thread-safe.
  */
 final class SignatureCache {
     private final int capacity;
-    private final Map<ByteBuffer, CachedSignatures> signatures =
+    private final SequencedMap<ByteBuffer, CachedSignatures> signatures =
             new LinkedHashMap<>(16, 0.75f, true);
 
     private record CachedSignatures(List<ResourceRecord> records, Instant renewAt) {}
@@ -23,12 +23,10 @@ final class SignatureCache {
         this.capacity = capacity;
     }
 
-    Optional<List<ResourceRecord>> get(ByteBuffer key, Instant now) {
-        synchronized (signatures) {
-            return Optional.ofNullable(signatures.get(key))
-                    .filter(entry -> now.isBefore(entry.renewAt()))
-                    .map(CachedSignatures::records);
-        }
+    synchronized Optional<List<ResourceRecord>> get(ByteBuffer key, Instant now) {
+        return Optional.ofNullable(signatures.get(key))
+                .filter(entry -> now.isBefore(entry.renewAt()))
+                .map(CachedSignatures::records);
     }
 
     /**
@@ -36,20 +34,14 @@ final class SignatureCache {
      *
      * @param renewAt the time from which lookups miss, so that the RRset is signed again
      */
-    void put(ByteBuffer key, List<ResourceRecord> records, Instant renewAt) {
-        synchronized (signatures) {
-            signatures.put(key, new CachedSignatures(List.copyOf(records), renewAt));
-            if (signatures.size() > capacity) {
-                var oldest = signatures.keySet().iterator();
-                oldest.next();
-                oldest.remove();
-            }
+    synchronized void put(ByteBuffer key, List<ResourceRecord> records, Instant renewAt) {
+        signatures.put(key, new CachedSignatures(List.copyOf(records), renewAt));
+        if (signatures.size() > capacity) {
+            signatures.pollFirstEntry();
         }
     }
 
-    int size() {
-        synchronized (signatures) {
-            return signatures.size();
-        }
+    synchronized int size() {
+        return signatures.size();
     }
 }
