@@ -9,7 +9,8 @@ import static dev.portolan.dns.expression.ValueKind.STRING;
 
 import static java.util.Map.entry;
 
-import java.util.ArrayList;
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Splitter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -139,15 +140,7 @@ record BuiltinFunction(
     private static Object trim(List<Object> args) {
         String text = stringArgument(args, 0);
         String cutset = args.size() > 1 ? stringArgument(args, 1) : WHITE_SPACE;
-        int start = 0;
-        int end = text.length();
-        while (start < end && cutset.indexOf(text.charAt(start)) >= 0) {
-            start++;
-        }
-        while (end > start && cutset.indexOf(text.charAt(end - 1)) >= 0) {
-            end--;
-        }
-        return text.substring(start, end);
+        return CharMatcher.anyOf(cutset).trimFrom(text);
     }
 
     private static String trimPrefix(String text, String prefix) {
@@ -175,18 +168,9 @@ record BuiltinFunction(
     private static Object split(List<Object> args) {
         String text = stringArgument(args, 0);
         String separator = stringArgument(args, 1);
-        List<Object> parts = new ArrayList<>();
-        if (separator.isEmpty()) {
-            text.codePoints().forEach(character -> parts.add(Character.toString(character)));
-            return parts;
-        }
-        int start = 0;
-        for (int end = text.indexOf(separator); end >= 0; end = text.indexOf(separator, start)) {
-            parts.add(text.substring(start, end));
-            start = end + separator.length();
-        }
-        parts.add(text.substring(start));
-        return parts;
+        return separator.isEmpty()
+                ? text.codePoints().mapToObj(Character::toString).toList()
+                : Splitter.on(separator).splitToList(text);
     }
 
     private static Object join(List<Object> args) {
@@ -199,17 +183,11 @@ record BuiltinFunction(
     }
 
     private static String stringArgument(List<Object> args, int index) {
-        if (args.get(index) instanceof String text) {
-            return text;
-        }
-        throw new ExpressionException("expected a string, got " + ValueKind.of(args.get(index)));
+        return InfixOperator.asString(args.get(index));
     }
 
     private static double numberArgument(List<Object> args, int index) {
-        if (args.get(index) instanceof Number number) {
-            return number.doubleValue();
-        }
-        throw new ExpressionException("expected a number, got " + ValueKind.of(args.get(index)));
+        return InfixOperator.asNumber(args.get(index));
     }
 
     private static List<?> listArgument(List<Object> args) {

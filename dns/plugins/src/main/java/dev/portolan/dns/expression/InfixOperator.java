@@ -249,14 +249,14 @@ enum InfixOperator {
         }
     }
 
-    private static String asString(Object value) {
+    static String asString(Object value) {
         if (value instanceof String text) {
             return text;
         }
         throw new ExpressionException("expected a string, got " + ValueKind.of(value));
     }
 
-    private static double asNumber(Object value) {
+    static double asNumber(Object value) {
         if (value instanceof Number number) {
             return number.doubleValue();
         }
