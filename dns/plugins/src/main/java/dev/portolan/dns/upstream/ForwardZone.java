@@ -16,14 +16,6 @@ public record ForwardZone(DomainName from, List<DomainName> except) {
     }
 
     public boolean contains(DomainName name) {
-        if (!name.isWithin(from)) {
-            return false;
-        }
-        for (DomainName zone : except) {
-            if (name.isWithin(zone)) {
-                return false;
-            }
-        }
-        return true;
+        return name.isWithin(from) && !name.isWithinAny(except);
     }
 }

@@ -95,11 +95,7 @@ final class CachedResponseStore {
                 cacheCategory == CacheCategory.FAILURE
                         ? settings.servfailTtl().toSeconds()
                         : retention.clampTtl(cacheCategory.ttlSeconds(reply));
-        Reply capped =
-                reply.withSections(
-                        ResponseCacheEntry.rewriteRecords(reply.answers(), query.name(), ttl),
-                        ResponseCacheEntry.rewriteRecords(reply.authority(), query.name(), ttl),
-                        ResponseCacheEntry.rewriteRecords(reply.additional(), query.name(), ttl));
+        Reply capped = ResponseCacheEntry.rewriteRecords(reply, query.name(), ttl);
         Optional<ResponseCacheEntry> previous = success.get(key);
         removeSuperseded(key, cacheCategory, answersQuery);
         boolean evicted = false;

@@ -7,7 +7,6 @@ import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
 import dev.portolan.dns.wire.ResponseCode;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -131,11 +130,7 @@ final class ResponseCacheEntry {
                 && last.name.equalsCaseSensitive(name)) {
             return last.reply;
         }
-        Reply response =
-                reply.withSections(
-                        rewriteRecords(reply.answers(), name, responseTtl),
-                        rewriteRecords(reply.authority(), name, responseTtl),
-                        rewriteRecords(reply.additional(), name, responseTtl));
+        Reply response = rewriteRecords(reply, name, responseTtl);
         if (!keepAdFlag) {
             response = response.withFlag(HeaderFlags.AUTHENTIC_DATA, false);
         }
@@ -147,23 +142,14 @@ final class ResponseCacheEntry {
         return response;
     }
 
-    /**
-     * Returns the records with the given TTL, and with the query name's letter case where it is the
-     * owner.
-     */
-    static List<ResourceRecord> rewriteRecords(
-            List<ResourceRecord> records, DomainName name, long ttlSeconds) {
-        if (records.isEmpty()) {
-            return records;
-        }
-        List<ResourceRecord> rewritten = new ArrayList<>(records.size());
-        for (ResourceRecord record : records) {
+    /** Gives all records the TTL, and the query name's letter case where it is the owner. */
+    static Reply rewriteRecords(Reply reply, DomainName name, long ttlSeconds) {
+        return reply.mapRecords(record -> {
             ResourceRecord copy = record.withTtl(ttlSeconds);
             boolean keepOwner =
                     !record.owner().equals(name) || record.owner().equalsCaseSensitive(name);
-            rewritten.add(keepOwner ? copy : copy.withOwner(name));
-        }
-        return rewritten;
+            return keepOwner ? copy : copy.withOwner(name);
+        });
     }
 
     /**
