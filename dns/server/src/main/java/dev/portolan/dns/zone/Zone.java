@@ -145,11 +145,6 @@ public final class Zone {
         return history.since(serial);
     }
 
-    /** Looks up a name with the rules of CoreDNS. */
-    public ZoneAnswer lookup(DomainName name, int type, boolean dnssec) {
-        return lookup(name, type, dnssec, AnswerRules.COREDNS);
-    }
-
     /**
      * Looks up a name, which must be within the zone.
      *

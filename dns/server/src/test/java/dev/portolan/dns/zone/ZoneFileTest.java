@@ -71,7 +71,7 @@ class ZoneFileTest {
 
         assertThat(
                         ZoneFile.read(file, other)
-                                .lookup(DomainName.parse("www.example.net."), RecordType.A, false)
+                                .lookup(DomainName.parse("www.example.net."), RecordType.A, false, AnswerRules.COREDNS)
                                 .answers())
                 .hasSize(1);
     }

@@ -182,7 +182,7 @@ class ZoneTest {
     }
 
     private ZoneAnswer lookup(String name, int type) {
-        return zone.lookup(DomainName.parse(name), type, false);
+        return zone.lookup(DomainName.parse(name), type, false, AnswerRules.COREDNS);
     }
 
     private static Zone zone(String text) {

@@ -154,16 +154,6 @@ public final class SnapshotDirectory implements SnapshotSource {
                 });
     }
 
-    /** Verifies all checksums of a snapshot and returns its manifest. */
-    public SnapshotManifest verify(LogIndex index) {
-        return withReader(
-                index,
-                file -> {
-                    file.content().transferTo(OutputStream.nullOutputStream());
-                    return file.manifest();
-                });
-    }
-
     @Override
     public Optional<SnapshotManifest> newestManifest(LogIndex minIndex) {
         LogIndex newest;

@@ -41,7 +41,7 @@ class SnapshotDirectoryTest {
         write(files, INDEX_5, content);
 
         assertThat(files.read(INDEX_5, SnapshotDirectoryTest::readAll)).isEqualTo(content);
-        assertThat(files.verify(INDEX_5).bytes()).isEqualTo(length);
+        assertThat(files.newestManifest(INDEX_5).orElseThrow().bytes()).isEqualTo(length);
     }
 
     @Test
@@ -51,7 +51,7 @@ class SnapshotDirectoryTest {
         SnapshotDirectory reopened = SnapshotDirectory.open(directory.resolve("snapshots"));
 
         assertThat(reopened.indexes()).containsExactly(INDEX_5);
-        assertThat(reopened.verify(INDEX_5).chunks()).isEqualTo(3);
+        assertThat(reopened.newestManifest(INDEX_5).orElseThrow().chunks()).isEqualTo(3);
         assertThat(reopened.read(INDEX_5, SnapshotDirectoryTest::readAll)).isEqualTo(content);
     }
 
@@ -94,7 +94,7 @@ class SnapshotDirectoryTest {
         write(files, INDEX_5, randomBytes(40));
         disk.flipBit("state-5.snapshot", 8 * (SnapshotFormat.HEADER_BYTES + 20));
 
-        assertThatThrownBy(() -> files.verify(INDEX_5))
+        assertThatThrownBy(() -> files.read(INDEX_5, SnapshotDirectoryTest::readAll))
                 .isInstanceOf(SnapshotException.class)
                 .hasMessageContaining("remove this node from the control cluster")
                 .hasMessageContaining("empty data directory");
@@ -110,7 +110,7 @@ class SnapshotDirectoryTest {
         ByteBuffer.wrap(file).putInt(SnapshotFormat.HEADER_BYTES - 4, (int) crc.getValue());
         writeRawFile(file);
 
-        assertThatThrownBy(() -> new SnapshotDirectory(disk, CHUNK_BYTES).verify(INDEX_5))
+        assertThatThrownBy(() -> new SnapshotDirectory(disk, CHUNK_BYTES).read(INDEX_5, SnapshotDirectoryTest::readAll))
                 .isInstanceOf(SnapshotException.class)
                 .hasMessageContaining("has format 2, this version reads 1");
     }
