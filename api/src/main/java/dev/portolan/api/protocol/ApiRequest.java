@@ -1,6 +1,7 @@
 package dev.portolan.api.protocol;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import dev.portolan.api.security.UserIdentity;
 
 import java.util.HashMap;

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Revision;
+
 import java.util.List;
 
 /** Builders for the JSON trees of responses. Stored objects are rendered as shallow copies. */

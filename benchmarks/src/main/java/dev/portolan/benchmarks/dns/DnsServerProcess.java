@@ -64,8 +64,7 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process)
      *     %6$s} the certificate and key
      * @param arguments the command-line arguments, with {@code %s} for the configuration file
      */
-    record Baseline(
-            String name, BenchmarkTool program, String settings, List<String> arguments) {}
+    record Baseline(String name, BenchmarkTool program, String settings, List<String> arguments) {}
 
     /** NSD, Knot and BIND, in that order. */
     static final List<Baseline> BASELINES =

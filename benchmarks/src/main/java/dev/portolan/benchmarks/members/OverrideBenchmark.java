@@ -51,7 +51,8 @@ record OverrideBenchmark(BenchmarkDaemon daemon, List<SimulatedCluster> members)
                             copy -> FleetWorkload.image(copy).startsWith("mirror."));
                 };
         LatencySamples with = LatencySamples.collect(WARM_UPS, rounds, changeBoth);
-        double baseline = new LatencySamples(without.subList(WARM_UPS, without.size())).quantile(0.5);
+        double baseline =
+                new LatencySamples(without.subList(WARM_UPS, without.size())).quantile(0.5);
         return ResultRow.atMost(
                         "a change to %d simulated members with five overrides each, p50"
                                 .formatted(members.size()),

@@ -131,7 +131,8 @@ final class SingleMemberFixture implements AutoCloseable {
         StoredObject object =
                 controlStore.get(MemberCluster.key(NAME), ReadConsistency.LOCAL).orElseThrow();
         controlStore.write(new Write.Delete(object.key(), Optional.empty()));
-        if (!new ConditionPoller(Duration.ofMillis(20)).until(LEAVE_TIMEOUT, () -> !isConnected())) {
+        if (!new ConditionPoller(Duration.ofMillis(20))
+                .until(LEAVE_TIMEOUT, () -> !isConnected())) {
             throw new TimeoutException(
                     "the member was still connected %d s after its removal"
                             .formatted(LEAVE_TIMEOUT.toSeconds()));

@@ -177,7 +177,8 @@ public final class VolumesSuite implements BenchmarkSuite {
             List<String> arguments = List.of(volume.toString(), tools.directory().toString());
             List<String> command =
                     ChildProcess.javaCommand(jvmOptions, AgentSizedProcess.class, arguments);
-            var result = new ToolOutput(tools.output(command)).require("(?m)^result (.+) (.+) (.+)");
+            var result =
+                    new ToolOutput(tools.output(command)).require("(?m)^result (.+) (.+) (.+)");
             return new Footprint(
                     Double.parseDouble(result.group(1)),
                     Double.parseDouble(result.group(2)),

@@ -72,8 +72,7 @@ public final class ApiChaos implements Callable<Integer> {
     }
 
     /** Fuzzes with one seed, records the result, and returns true if there was no finding. */
-    private boolean runSeed(long seed, FuzzResults file)
-            throws IOException, InterruptedException {
+    private boolean runSeed(long seed, FuzzResults file) throws IOException, InterruptedException {
         long plannedRuns = Math.min(INPUTS_PER_SEED, inputs - (seed - 1) * INPUTS_PER_SEED);
         Path log = directory.resolve("seed-" + seed + ".log");
         long startNanos = System.nanoTime();

@@ -320,8 +320,7 @@ final class ChaosCluster implements AutoCloseable {
         return from == to ? network.raftAddress(from) : network.peerAddress(from, to);
     }
 
-    private static String formatPeers(
-            List<Integer> nodes, IntFunction<HostPort> addressOf) {
+    private static String formatPeers(List<Integer> nodes, IntFunction<HostPort> addressOf) {
         return nodes.stream()
                 .map(node -> name(node) + "=" + addressOf.apply(node))
                 .collect(Collectors.joining(","));

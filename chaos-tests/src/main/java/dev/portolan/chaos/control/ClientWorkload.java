@@ -26,9 +26,7 @@ final class ClientWorkload {
      * @param addressPicker picks the node for each new connection
      */
     ClientWorkload(
-            ClientHistory history,
-            Function<RandomGenerator, HostPort> addressPicker,
-            long seed) {
+            ClientHistory history, Function<RandomGenerator, HostPort> addressPicker, long seed) {
         this.history = history;
         this.addressPicker = addressPicker;
         this.random = new SplittableRandom(seed);

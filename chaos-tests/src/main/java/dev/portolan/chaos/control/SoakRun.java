@@ -108,7 +108,8 @@ final class SoakRun {
             List<ResourceSample> afterWarmUp =
                     samples.subList(samples.size() / WARM_UP_DIVISOR, samples.size());
             for (Metric metric : Metric.ALL) {
-                List<Double> values = afterWarmUp.stream().map(metric.extractor()::applyAsDouble).toList();
+                List<Double> values =
+                        afterWarmUp.stream().map(metric.extractor()::applyAsDouble).toList();
                 for (String violation : metric.limit().violations(values)) {
                     violations.add("node %d: %s %s".formatted(node, metric.unit(), violation));
                 }

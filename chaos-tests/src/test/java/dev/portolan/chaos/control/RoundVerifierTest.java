@@ -88,9 +88,10 @@ class RoundVerifierTest {
 
     @Test
     void detectsNonLinearizableHistory() {
-        history.addRegisterOperation("register-0", new ClientOperation<>("client", new Read(Optional.of("never written")),
-                0,
-                OptionalLong.of(1)));
+        history.addRegisterOperation(
+                "register-0",
+                new ClientOperation<>(
+                        "client", new Read(Optional.of("never written")), 0, OptionalLong.of(1)));
 
         assertThat(anomalies(Map.of()))
                 .singleElement()

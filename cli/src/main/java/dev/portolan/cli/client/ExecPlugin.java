@@ -131,8 +131,8 @@ final class ExecPlugin {
                             "proxy-url",
                             "disable-compression"));
             cluster.dataOrFile("certificate-authority")
-                    .ifPresent(pem ->
-                            info.put("certificate-authority-data", Base64Text.encode(pem)));
+                    .ifPresent(
+                            pem -> info.put("certificate-authority-data", Base64Text.encode(pem)));
             for (JsonNode extension : cluster.fields().path("extensions")) {
                 if (extension.path("name").asText().equals("client.authentication.k8s.io/exec")) {
                     info.set("config", extension.path("extension"));

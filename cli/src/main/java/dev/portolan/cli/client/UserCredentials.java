@@ -89,7 +89,9 @@ final class UserCredentials implements Interceptor {
         if (usesTls && !user.text("username").isEmpty()) {
             headers.set(
                     "authorization",
-                    "Basic " + Base64Text.encode(user.text("username") + ":" + user.text("password")));
+                    "Basic "
+                            + Base64Text.encode(
+                                    user.text("username") + ":" + user.text("password")));
         }
         credential().token().ifPresent(token -> headers.set("authorization", "Bearer " + token));
         Map.of("as", "impersonate-user", "as-uid", "impersonate-uid")

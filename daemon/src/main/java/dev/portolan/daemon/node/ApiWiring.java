@@ -117,7 +117,8 @@ final class ApiWiring {
                         .withGarbageCollection()
                         .withInterceptor(startFederatedView())
                         .withTranslations(KubeFedAdmission::new)
-                        .withControllerFailure(core.telemetry().controllerPorts().liveness()::failure)
+                        .withControllerFailure(
+                                core.telemetry().controllerPorts().liveness()::failure)
                         .withAddedRoutes(PlacementJsonRoutes.of(placements))
                         .withAddedRoutes(
                                 List.of(

@@ -13,15 +13,15 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
 
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeFormatterBuilder;
-import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** The {@link MemberAgentApi} that uses the Kubernetes API of the agent's own member cluster. */
@@ -47,7 +47,8 @@ public final class KubernetesAgentApi implements MemberAgentApi {
 
     @Override
     public void renewHeartbeat(Instant now) {
-        ObjectNode lease = ObjectSkeleton.of("coordination.k8s.io/v1", "Lease", AgentObjects.HEARTBEAT);
+        ObjectNode lease =
+                ObjectSkeleton.of("coordination.k8s.io/v1", "Lease", AgentObjects.HEARTBEAT);
         lease.withObject("/spec")
                 .put("holderIdentity", "portolan-agent")
                 .put("leaseDurationSeconds", LEASE_SECONDS)

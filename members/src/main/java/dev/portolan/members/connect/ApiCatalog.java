@@ -1,8 +1,8 @@
 package dev.portolan.members.connect;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 

@@ -144,7 +144,8 @@ public final class MemberApi {
                             ? ""
                             : "&continue="
                                     + URLEncoder.encode(continueToken, StandardCharsets.UTF_8);
-            Document page = body(get(path + "?limit=500" + query + next), "list " + resource.type());
+            Document page =
+                    body(get(path + "?limit=500" + query + next), "list " + resource.type());
             bytes += page.treeBytes();
             if (bytes > MemberClientFactory.MEMORY_PER_MEMBER_BYTES) {
                 throw MemberException.refused(

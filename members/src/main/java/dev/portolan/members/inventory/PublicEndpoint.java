@@ -38,10 +38,8 @@ record PublicEndpoint(String server, Optional<String> authority, Optional<String
      */
     ObjectNode toKubeconfigCluster(ClusterName member) {
         ObjectNode cluster = Json.mapper().createObjectNode().put("server", server);
-        authority.ifPresent(pem ->
-                cluster.put(
-                        "certificate-authority-data",
-                        Base64Text.encode(pem)));
+        authority.ifPresent(
+                pem -> cluster.put("certificate-authority-data", Base64Text.encode(pem)));
         serverName.ifPresent(name -> cluster.put("tls-server-name", name));
         cluster.putArray("extensions")
                 .addObject()

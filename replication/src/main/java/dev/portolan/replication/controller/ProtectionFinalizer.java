@@ -104,7 +104,8 @@ final class ProtectionFinalizer {
         if (Set.copyOf(conditions).equals(Set.copyOf(status.conditions()))) {
             return true;
         }
-        ports.update(stored, root -> root.set("status", Json.tree(status.withConditions(conditions))));
+        ports.update(
+                stored, root -> root.set("status", Json.tree(status.withConditions(conditions))));
         return false;
     }
 
@@ -162,7 +163,8 @@ final class ProtectionFinalizer {
     boolean releaseSurplus(
             StoredObject stored, ApplicationView view, List<GroupView> surplus, Term term) {
         for (GroupView group : surplus) {
-            if (!ObjectFields.isTerminating(stored.content()) && ReleaseCheck.awaitsRestore(view, group)) {
+            if (!ObjectFields.isTerminating(stored.content())
+                    && ReleaseCheck.awaitsRestore(view, group)) {
                 return true;
             }
             if (group.grant().isPresent()) {

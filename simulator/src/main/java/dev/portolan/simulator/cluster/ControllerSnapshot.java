@@ -102,7 +102,8 @@ final class ControllerSnapshot {
     private static boolean controls(StoredObject owner, StoredObject object) {
         return object.content().items("metadata", "ownerReferences").stream()
                 .filter(reference -> reference.path("controller").asBoolean())
-                .anyMatch(reference -> reference.path("uid").asText().equals(owner.content().uid()));
+                .anyMatch(
+                        reference -> reference.path("uid").asText().equals(owner.content().uid()));
     }
 
     /** Returns all objects by UID. */

@@ -90,8 +90,7 @@ final class SimulatedKubelet implements SimulatedController {
 
     private static void stop(StoredObject pod, ControllerPass pass) {
         Instant due =
-                Instant.parse(pod.content().text("metadata", "deletionTimestamp"))
-                        .plus(STOP_DELAY);
+                Instant.parse(pod.content().text("metadata", "deletionTimestamp")).plus(STOP_DELAY);
         boolean stopped = !PodFields.isRunning(pod) || !pass.now().isBefore(due);
         if (!stopped) {
             pass.requeueAt(due);

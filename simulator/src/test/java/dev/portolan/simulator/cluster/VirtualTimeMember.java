@@ -106,7 +106,8 @@ final class VirtualTimeMember {
                 int generation = existing.get().content().at("metadata", "generation").asInt();
                 Document changed = edited(existing.get(), it -> it.set("spec", root.get("spec")));
                 Document next =
-                        changed.edit(it -> it.withObject("/metadata").put("generation", generation + 1));
+                        changed.edit(
+                                it -> it.withObject("/metadata").put("generation", generation + 1));
                 write(Write.update(key, next, existing.get().revision()));
             }
         } catch (IOException e) {

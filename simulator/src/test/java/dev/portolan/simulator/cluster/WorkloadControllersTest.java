@@ -239,7 +239,10 @@ class WorkloadControllersTest {
                                 .add("orphan"));
         assertThat(
                         member.list(ResourceType.PODS).stream()
-                                .filter(pod -> pod.content().items("metadata", "ownerReferences").isEmpty()))
+                                .filter(pod ->
+                                        pod.content()
+                                                .items("metadata", "ownerReferences")
+                                                .isEmpty()))
                 .hasSize(1);
     }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
 import dev.portolan.model.object.ObjectFields;
+
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;

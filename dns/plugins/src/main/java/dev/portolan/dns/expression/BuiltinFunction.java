@@ -11,6 +11,7 @@ import static java.util.Map.entry;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
+
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -98,7 +98,8 @@ record ClusterNameLookup(ClusterDnsSettings settings, ClusterIndex index) {
             case EXTERNAL_NAME -> findExternalName(queryName, service);
             case HEADLESS -> findEndpoints(queryName, name, clusterSet);
             case CLUSTER_IP -> {
-                if (settings.ignoreEmptyServices() && hasNoEndpoints(index.endpoints(name, clusterSet))) {
+                if (settings.ignoreEmptyServices()
+                        && hasNoEndpoints(index.endpoints(name, clusterSet))) {
                     yield NameLookupResult.NXDOMAIN;
                 }
                 if (!queryName.endpoint().isEmpty()) {

@@ -146,8 +146,7 @@ public final class ClusterZoneResponder {
                         labels,
                         new ClusterQueryName.NamingScheme(
                                 settings.isClusterSet(zone), settings.zonal()))
-                .filter(queryName ->
-                        queryName.kind().isEmpty() || !zone.isReverse());
+                .filter(queryName -> queryName.kind().isEmpty() || !zone.isReverse());
     }
 
     private Reply answerFromTargets(Query query, DomainName zone, List<Target> targets) {

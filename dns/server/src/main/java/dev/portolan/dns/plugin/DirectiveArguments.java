@@ -69,7 +69,8 @@ public final class DirectiveArguments {
 
     /** Parses an integer from {@code min} to {@code max}, inclusive. */
     public static int integer(CorefileToken token, int min, int max) {
-        int number = parse(token, Integer::parseInt, "\"" + token.text() + "\" is not a whole number");
+        int number =
+                parse(token, Integer::parseInt, "\"" + token.text() + "\" is not a whole number");
         if (number < min || number > max) {
             throw token.error(token.text() + " must be between " + min + " and " + max);
         }
@@ -108,7 +109,8 @@ public final class DirectiveArguments {
                     ? new InetSocketAddress(address.port())
                     : new InetSocketAddress(address.host(), address.port());
         } catch (IllegalArgumentException e) {
-            throw token.error("\""
+            throw token.error(
+                    "\""
                             + text
                             + "\" is not an address to listen on such as :8080 or 127.0.0.1:8080");
         }
@@ -118,7 +120,8 @@ public final class DirectiveArguments {
     public static Pattern pattern(CorefileToken token) {
         String text = token.text();
         if (text.length() > MAX_PATTERN_LENGTH) {
-            throw token.error("the regular expression is longer than " + MAX_PATTERN_LENGTH + " characters");
+            throw token.error(
+                    "the regular expression is longer than " + MAX_PATTERN_LENGTH + " characters");
         }
         if (text.indexOf(REPLACEMENT_CHARACTER) >= 0) {
             throw token.error("\"" + text + "\" is not valid UTF-8");

@@ -1,6 +1,7 @@
 package dev.portolan.dns.plugin;
 
 import dev.portolan.discovery.client.Cidr;
+
 import io.netty.util.NetUtil;
 
 import java.net.InetAddress;

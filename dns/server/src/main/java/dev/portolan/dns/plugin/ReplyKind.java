@@ -5,6 +5,7 @@ import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
 import dev.portolan.dns.wire.ResponseCode;
+
 import org.xbill.DNS.Opcode;
 
 /** CoreDNS's classification of responses. */

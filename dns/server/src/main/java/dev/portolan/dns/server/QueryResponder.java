@@ -108,8 +108,7 @@ final class QueryResponder {
 
         /** Returns true for a routed AXFR or IXFR, whose response can span several messages. */
         boolean isTransfer() {
-            return route.isPresent()
-                    && query.isTransfer();
+            return route.isPresent() && query.isTransfer();
         }
     }
 

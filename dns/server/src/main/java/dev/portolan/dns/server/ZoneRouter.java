@@ -10,6 +10,8 @@ import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResponseCode;
 
+import org.xbill.DNS.Opcode;
+
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +19,6 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.xbill.DNS.Opcode;
 
 /**
  * The router that selects a query's server block by the longest matching zone. A DS query for a

@@ -53,7 +53,8 @@ class AliasConformanceTest {
                         .asText();
         Zone zone = ZoneFile.parse(text, DomainName.parse("example.com."));
 
-        ZoneAnswer answer = zone.lookup(name(json, "qname"), RecordType.A, false, AnswerRules.COREDNS);
+        ZoneAnswer answer =
+                zone.lookup(name(json, "qname"), RecordType.A, false, AnswerRules.COREDNS);
 
         assertThat(ResponseCode.name(answer.code())).isEqualTo(json.path("rcode").asText());
         List<String> types = new ArrayList<>();

@@ -71,7 +71,11 @@ class ZoneFileTest {
 
         assertThat(
                         ZoneFile.read(file, other)
-                                .lookup(DomainName.parse("www.example.net."), RecordType.A, false, AnswerRules.COREDNS)
+                                .lookup(
+                                        DomainName.parse("www.example.net."),
+                                        RecordType.A,
+                                        false,
+                                        AnswerRules.COREDNS)
                                 .answers())
                 .hasSize(1);
     }

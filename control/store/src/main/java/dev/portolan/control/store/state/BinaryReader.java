@@ -4,8 +4,8 @@ import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
-
 import dev.portolan.model.resource.Revision;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

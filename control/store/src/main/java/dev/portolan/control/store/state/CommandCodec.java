@@ -194,12 +194,7 @@ public final class CommandCodec {
         Document placement = Document.packed(in.readBytes());
         Optional<Revision> expected = in.readOptional(in::readRevision);
         return new PlanCommitter.Commit(
-                key,
-                placement,
-                expected,
-                in.readKey(),
-                in.readRevision(),
-                new Term(in.readLong()));
+                key, placement, expected, in.readKey(), in.readRevision(), new Term(in.readLong()));
     }
 
     private static void encodeRaiseEpoch(BinaryWriter out, StoreCommand.RaiseEpoch raise) {

@@ -84,16 +84,13 @@ final class ResultCodec {
                     new StoreResult.WriteResult(
                             new WriteOutcome.Written(in.readRevision(), in.readList(readObject)));
             case ALREADY_EXISTS ->
-                    new StoreResult.WriteResult(
-                            new WriteOutcome.AlreadyExists(readObject.get()));
+                    new StoreResult.WriteResult(new WriteOutcome.AlreadyExists(readObject.get()));
             case NOT_FOUND -> new StoreResult.WriteResult(new WriteOutcome.NotFound(in.readKey()));
             case CONFLICT ->
                     new StoreResult.WriteResult(
-                            new WriteOutcome.Conflict(readObject.get(),
-                                    in.readRevision()));
+                            new WriteOutcome.Conflict(readObject.get(), in.readRevision()));
             case COMMITTED ->
-                    new StoreResult.PlanResult(
-                            new PlanCommitter.Committed(in.readRevision()));
+                    new StoreResult.PlanResult(new PlanCommitter.Committed(in.readRevision()));
             case REFUSED ->
                     new StoreResult.PlanResult(new PlanCommitter.Refused(readShortages(in)));
             case OVER_QUOTA ->
@@ -145,7 +142,8 @@ final class ResultCodec {
             case WriteOutcome.Written written -> {
                 out.writeTag(WRITTEN);
                 out.writeNumber(written.revision().value());
-                out.writeList(written.objects(), object -> out.writeNumber(object.revision().value()));
+                out.writeList(
+                        written.objects(), object -> out.writeNumber(object.revision().value()));
             }
             case WriteOutcome.AlreadyExists exists -> {
                 out.writeTag(ALREADY_EXISTS);
@@ -233,10 +231,10 @@ final class ResultCodec {
 
     private static List<CapacityShortage> readShortages(BinaryReader in) {
         return in.readList(() ->
-                    new CapacityShortage(
-                            new ClusterName(in.readString()),
-                            in.readString(),
-                            in.readResources(),
-                            in.readResources()));
+                new CapacityShortage(
+                        new ClusterName(in.readString()),
+                        in.readString(),
+                        in.readResources(),
+                        in.readResources()));
     }
 }

@@ -147,7 +147,9 @@ public final class SnapshotCodec {
                         .forEach(object -> versions.put(object.revision(), object));
             }
         }
-        out.writeList(versions.values(), object -> {
+        out.writeList(
+                versions.values(),
+                object -> {
                     out.writeKey(object.key());
                     out.writeNumber(object.created().value());
                     out.writeNumber(object.revision().value());
@@ -186,13 +188,15 @@ public final class SnapshotCodec {
     }
 
     private static void writeHistory(BinaryWriter out, List<WatchEvent> events) {
-        out.writeList(events, event -> {
-            out.writeTag(tag(event.type()));
-            out.writeNumber(event.revision().value());
-            out.writeNumber(event.object().revision().value());
-            out.writeOptional(
-                    event.previous(), object -> out.writeNumber(object.revision().value()));
-        });
+        out.writeList(
+                events,
+                event -> {
+                    out.writeTag(tag(event.type()));
+                    out.writeNumber(event.revision().value());
+                    out.writeNumber(event.object().revision().value());
+                    out.writeOptional(
+                            event.previous(), object -> out.writeNumber(object.revision().value()));
+                });
     }
 
     private static WatchHistory readHistory(

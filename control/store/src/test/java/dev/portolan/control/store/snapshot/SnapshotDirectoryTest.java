@@ -110,7 +110,9 @@ class SnapshotDirectoryTest {
         ByteBuffer.wrap(file).putInt(SnapshotFormat.HEADER_BYTES - 4, (int) crc.getValue());
         writeRawFile(file);
 
-        assertThatThrownBy(() -> new SnapshotDirectory(disk, CHUNK_BYTES).read(INDEX_5, SnapshotDirectoryTest::readAll))
+        assertThatThrownBy(() ->
+                        new SnapshotDirectory(disk, CHUNK_BYTES)
+                                .read(INDEX_5, SnapshotDirectoryTest::readAll))
                 .isInstanceOf(SnapshotException.class)
                 .hasMessageContaining("has format 2, this version reads 1");
     }

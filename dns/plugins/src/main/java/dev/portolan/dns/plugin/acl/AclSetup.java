@@ -48,7 +48,8 @@ public final class AclSetup implements PluginSetup {
                 end++;
             }
             if (!isSectionKeyword(section)) {
-                throw section.error("unexpected token '" + section.text() + "'; expect 'type | net'");
+                throw section.error(
+                        "unexpected token '" + section.text() + "'; expect 'type | net'");
             }
             if (end == start + 1) {
                 throw section.error("no token specified in '" + section.text() + "' section");

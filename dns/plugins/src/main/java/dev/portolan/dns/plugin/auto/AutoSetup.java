@@ -81,7 +81,8 @@ public final class AutoSetup implements PluginSetup {
         try {
             Pattern compiled = Pattern.compile(pattern.text());
             if (compiled.matcher("").groupCount() == 0) {
-                throw pattern.error("\"" + pattern.text() + "\" needs a capturing group, as in db\\.(.*)");
+                throw pattern.error(
+                        "\"" + pattern.text() + "\" needs a capturing group, as in db\\.(.*)");
             }
             return new ZoneFilePattern(compiled, origin.text());
         } catch (PatternSyntaxException e) {

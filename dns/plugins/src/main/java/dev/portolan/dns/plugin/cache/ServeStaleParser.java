@@ -54,7 +54,8 @@ final class ServeStaleParser {
             case "immediate" -> false;
             case "verify" -> true;
             default ->
-                    throw token.error("invalid value for serve_stale refresh mode: "
+                    throw token.error(
+                            "invalid value for serve_stale refresh mode: "
                                     + token.text()
                                     + ": use immediate or verify");
         };
@@ -67,7 +68,8 @@ final class ServeStaleParser {
     private static long parseTtl(List<CorefileToken> args, int index) {
         Duration ttl = durationOrZero(args, index);
         if (!ttl.truncatedTo(ChronoUnit.SECONDS).equals(ttl) || ttl.toSeconds() > MAX_TTL_SECONDS) {
-            throw args.get(index).error("serve_stale response TTL must be a whole number of seconds below 2^32");
+            throw args.get(index)
+                    .error("serve_stale response TTL must be a whole number of seconds below 2^32");
         }
         return ttl.toSeconds();
     }

@@ -46,7 +46,11 @@ public final class DnssecSetup implements PluginSetup {
         List<CorefileToken> args = line.args();
         line.requireMinArgs(2);
         if (!args.getFirst().text().equals("file")) {
-            throw args.getFirst().error("unsupported key source " + args.getFirst().text() + "; use \"key file\"");
+            throw args.getFirst()
+                    .error(
+                            "unsupported key source "
+                                    + args.getFirst().text()
+                                    + "; use \"key file\"");
         }
         return line.argsFrom(1).stream().map(token -> loadKey(token, zones, input)).toList();
     }
@@ -58,7 +62,8 @@ public final class DnssecSetup implements PluginSetup {
                 DirectiveArguments.parse(token, _ -> SigningKey.read(input.resolvePath(baseName)));
         DomainName owner = DomainName.parse(key.dnskey().getName().toString());
         if (zones.stream().noneMatch(zone -> zone.isWithin(owner))) {
-            throw token.error("key %s (keyid: %d) can not sign any of the zones"
+            throw token.error(
+                    "key %s (keyid: %d) can not sign any of the zones"
                             .formatted(owner, key.dnskey().getFootprint()));
         }
         return key;

@@ -44,8 +44,7 @@ final class DnstapEncoder {
         if (settings.types().contains(queryType)) {
             Message.Builder message = newMessage(event, queryType);
             if (settings.full()) {
-                message.setQueryMessage(
-                        ByteString.copyFrom(QueryEncoder.encode(event.query())));
+                message.setQueryMessage(ByteString.copyFrom(QueryEncoder.encode(event.query())));
             }
             output.write(envelope(event, message));
         }

@@ -115,7 +115,8 @@ public final class DnstapSetup implements PluginSetup {
             try {
                 types.add(Message.Type.valueOf(token.text()));
             } catch (IllegalArgumentException _) {
-                throw token.error("unknown message type "
+                throw token.error(
+                        "unknown message type "
                                 + token.text()
                                 + "; use CLIENT_QUERY, CLIENT_RESPONSE,"
                                 + " FORWARDER_QUERY or FORWARDER_RESPONSE");

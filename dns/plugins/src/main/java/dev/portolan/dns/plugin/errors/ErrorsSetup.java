@@ -72,7 +72,8 @@ public final class ErrorsSetup implements PluginSetup {
 
     private static Pattern parsePattern(CorefileToken token) {
         if (token.text().length() > MAX_PATTERN_LENGTH) {
-            throw token.error("regex pattern too long: more than " + MAX_PATTERN_LENGTH + " characters");
+            throw token.error(
+                    "regex pattern too long: more than " + MAX_PATTERN_LENGTH + " characters");
         }
         try {
             return Pattern.compile(token.text());

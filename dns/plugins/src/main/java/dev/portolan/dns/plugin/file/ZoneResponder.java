@@ -13,10 +13,11 @@ import dev.portolan.dns.zone.AnswerRules;
 import dev.portolan.dns.zone.Zone;
 import dev.portolan.dns.zone.ZoneAnswer;
 
+import org.xbill.DNS.Opcode;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.xbill.DNS.Opcode;
 
 /**
  * Turns zone lookups into responses, and handles fallthrough, out-of-zone CNAME targets and

@@ -80,7 +80,8 @@ final class GeoIpPlugin implements Plugin {
     }
 
     private static Optional<InetAddress> clientSubnet(Request request) {
-        return request.query().option(EdnsOption.CLIENT_SUBNET)
+        return request.query()
+                .option(EdnsOption.CLIENT_SUBNET)
                 .map(EdnsOption::data)
                 .filter(data -> data.length >= 4)
                 .flatMap(GeoIpPlugin::parseSubnetAddress);

@@ -219,7 +219,8 @@ final class GlobalNamePlugin implements Plugin {
      * subnet only (RFC 7871).
      */
     private static Reply withSubnetScope(Reply reply, Request request) {
-        return request.query().option(EdnsOption.CLIENT_SUBNET)
+        return request.query()
+                .option(EdnsOption.CLIENT_SUBNET)
                 .flatMap(ClientSubnet::parse)
                 .map(subnet -> reply.with(subnet.toResponseOption(subnet.prefixLength())))
                 .orElse(reply);

@@ -48,7 +48,8 @@ public final class HeaderSetup implements PluginSetup {
                     case "set" -> true;
                     case "clear" -> false;
                     default ->
-                            throw action.error("unknown flag action="
+                            throw action.error(
+                                    "unknown flag action="
                                             + action.text()
                                             + ", should be set or clear");
                 };
@@ -63,8 +64,7 @@ public final class HeaderSetup implements PluginSetup {
             case "aa" -> HeaderFlags.AUTHORITATIVE;
             case "ra" -> HeaderFlags.RECURSION_AVAILABLE;
             case "rd" -> HeaderFlags.RECURSION_DESIRED;
-            default ->
-                    throw token.error("unknown/unsupported flag=" + token.text());
+            default -> throw token.error("unknown/unsupported flag=" + token.text());
         };
     }
 }

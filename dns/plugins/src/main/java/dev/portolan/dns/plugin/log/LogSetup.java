@@ -55,7 +55,8 @@ public final class LogSetup implements PluginSetup {
             case "error" -> ReplyClass.ERROR;
             case "all" -> ReplyClass.ALL;
             default ->
-                    throw token.error("invalid Class: "
+                    throw token.error(
+                            "invalid Class: "
                                     + token.text().toLowerCase(Locale.ROOT)
                                     + "; use success, denial, error or all");
         };

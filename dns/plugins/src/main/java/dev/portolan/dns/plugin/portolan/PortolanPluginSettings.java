@@ -66,7 +66,10 @@ record PortolanPluginSettings(
 
     /** Returns the first forward zone, into which PTR records point. */
     DomainName primaryZone() {
-        return zones.stream().filter(zone -> !zone.isReverse()).findFirst().orElse(zones.getFirst());
+        return zones.stream()
+                .filter(zone -> !zone.isReverse())
+                .findFirst()
+                .orElse(zones.getFirst());
     }
 
     boolean fallsThrough(DomainName name) {

@@ -53,8 +53,7 @@ final class EdnsRuleParser {
                                         DirectiveArguments.integer(args.get(1), 0, 128));
                 yield new EdnsOptionRewrite(action, EdnsOption.CLIENT_SUBNET, data, reverts);
             }
-            default ->
-                    throw kind.error("invalid rule type \"" + kind.text() + "\"");
+            default -> throw kind.error("invalid rule type \"" + kind.text() + "\"");
         };
     }
 
@@ -62,8 +61,7 @@ final class EdnsRuleParser {
         return Arrays.stream(EdnsOptionRewrite.Action.values())
                 .filter(action -> action.name().equalsIgnoreCase(token.text()))
                 .findAny()
-                .orElseThrow(() ->
-                        token.error("invalid action: \"" + token.text() + "\""));
+                .orElseThrow(() -> token.error("invalid action: \"" + token.text() + "\""));
     }
 
     /** Parses a decimal code, or a hexadecimal one prefixed with {@code 0x}. */

@@ -102,15 +102,15 @@ final class NameRuleParser {
             }
             case "value" ->
                     answerRewrites.add(ResponseRewrite.mapTargets(parseMapping(options, position)));
-            default ->
-                    throw type.error("invalid type \"" + type.text() + "\" for answer rule");
+            default -> throw type.error("invalid type \"" + type.text() + "\" for answer rule");
         }
         return position + 3;
     }
 
     private static AnswerNameMapping parseMapping(List<CorefileToken> options, int position) {
         if (options.size() < position + 3) {
-            throw options.get(position).error(options.get(position).text() + " answer rule: 2 arguments required");
+            throw options.get(position)
+                    .error(options.get(position).text() + " answer rule: 2 arguments required");
         }
         Pattern pattern = DirectiveArguments.pattern(options.get(position + 1));
         var regex = new RewritePattern.Regex(pattern);

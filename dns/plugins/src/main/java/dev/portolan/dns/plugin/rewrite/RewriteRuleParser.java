@@ -47,10 +47,8 @@ final class RewriteRuleParser {
             case "ttl" -> parseTtlRule(field, args);
             case "rcode" -> parseRcodeRule(field, args);
             case "cname" -> parseCnameRule(field, args);
-            case "answer" ->
-                    throw field.error("an answer rewrite must follow a name rule");
-            default ->
-                    throw field.error("invalid rule type \"" + field.text() + "\"");
+            case "answer" -> throw field.error("an answer rewrite must follow a name rule");
+            default -> throw field.error("invalid rule type \"" + field.text() + "\"");
         };
     }
 
@@ -106,7 +104,8 @@ final class RewriteRuleParser {
                         ? MAX_TTL_SECONDS
                         : parseSeconds(range, upperBound);
         if (min > max) {
-            throw range.error("invalid TTL '" + range.text() + "': the minimum exceeds the maximum");
+            throw range.error(
+                    "invalid TTL '" + range.text() + "': the minimum exceeds the maximum");
         }
         return responseOnly(pattern, ResponseRewrite.clampTtl(min, max));
     }
@@ -139,8 +138,8 @@ final class RewriteRuleParser {
     }
 
     private static int requireKnown(CorefileToken token, OptionalInt number, String description) {
-        return number.orElseThrow(() ->
-                token.error("\"" + token.text() + "\" is not a " + description));
+        return number.orElseThrow(
+                () -> token.error("\"" + token.text() + "\" is not a " + description));
     }
 
     /** Returns an operation that matches on the query name but rewrites only the response. */
@@ -179,7 +178,8 @@ final class RewriteRuleParser {
             case "substring" -> new RewritePattern.Substring(normalize(name));
             case "regex" -> new RewritePattern.Regex(DirectiveArguments.pattern(name));
             default ->
-                    throw type.error("unknown match type \""
+                    throw type.error(
+                            "unknown match type \""
                                     + type.text()
                                     + "\": use exact, prefix, suffix, substring or regex");
         };
@@ -189,7 +189,8 @@ final class RewriteRuleParser {
         int groups =
                 pattern instanceof RewritePattern.Regex regex ? regex.pattern().groupCount() : -1;
         if (groups >= 0 && NameReplacement.countReferencedGroups(name.text()) > groups) {
-            throw name.error("\"%s\" has more placeholders than its regular expression has groups (%d)"
+            throw name.error(
+                    "\"%s\" has more placeholders than its regular expression has groups (%d)"
                             .formatted(name.text(), groups));
         }
         return new NameReplacement(normalize(name), groups);

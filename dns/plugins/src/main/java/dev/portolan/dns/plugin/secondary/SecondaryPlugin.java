@@ -8,9 +8,10 @@ import dev.portolan.dns.wire.HeaderFlags;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResponseCode;
 
+import org.xbill.DNS.Opcode;
+
 import java.net.InetAddress;
 import java.util.List;
-import org.xbill.DNS.Opcode;
 
 /**
  * The {@code secondary} plugin: answers from transferred zones, and refreshes a zone when one of

@@ -76,7 +76,8 @@ public final class TraceSetup implements PluginSetup {
             case "datadog" -> Collector.DATADOG;
             case "otlp" -> Collector.OTLP;
             default ->
-                    throw token.error("tracing endpoint type '"
+                    throw token.error(
+                            "tracing endpoint type '"
                                     + token.text()
                                     + "' is not supported; use zipkin, datadog or otlp (for Jaeger"
                                     + " and the OpenTelemetry Collector)");
@@ -113,7 +114,8 @@ public final class TraceSetup implements PluginSetup {
     }
 
     private static RuntimeException invalidEndpoint(CorefileToken token) {
-        return token.error("invalid endpoint \""
+        return token.error(
+                "invalid endpoint \""
                         + token.text()
                         + "\": expected HOST:PORT or http://HOST:PORT");
     }

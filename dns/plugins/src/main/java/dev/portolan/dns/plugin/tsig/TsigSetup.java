@@ -97,7 +97,8 @@ public final class TsigSetup implements PluginSetup {
                 default -> {
                     int code = toCode.applyAsInt(token.text().toUpperCase(Locale.ROOT));
                     if (code < 0) {
-                        throw token.error("unknown " + line.keyword() + " \"" + token.text() + "\"");
+                        throw token.error(
+                                "unknown " + line.keyword() + " \"" + token.text() + "\"");
                     }
                     codes.add(code);
                 }

@@ -9,8 +9,8 @@ import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.EdnsOption;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.QueryDecoder;
-
 import dev.portolan.dns.wire.QueryEncoder;
+
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -91,7 +91,11 @@ class LighthouseZoneTest {
 
         int type = name.startsWith("_") ? RecordType.SRV : RecordType.A;
         assertThat(
-                        zone.lookup(DomainName.parse(name + ".clusterset.local."), type, false, AnswerRules.COREDNS)
+                        zone.lookup(
+                                        DomainName.parse(name + ".clusterset.local."),
+                                        type,
+                                        false,
+                                        AnswerRules.COREDNS)
                                 .answers())
                 .hasSize(answers);
     }
