@@ -86,5 +86,13 @@ public interface ResourceStore {
          */
         @Override
         void close();
+
+        /**
+         * Returns a recent revision up to which the listener has received every matching change.
+         * Empty if that is not known, for example during a delivery.
+         */
+        default Optional<Revision> progress() {
+            return Optional.empty();
+        }
     }
 }

@@ -49,7 +49,7 @@ final class WatchSignalQueue implements WatchListener {
     }
 
     boolean isEmpty() {
-        return pending.isEmpty();
+        return pending.isEmpty() && terminalSignal == null;
     }
 
     void onClientDisconnected() {

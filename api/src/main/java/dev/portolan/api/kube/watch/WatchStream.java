@@ -45,7 +45,7 @@ final class WatchStream implements WatchEventSource {
     /** The last time at which nothing was waiting to be sent. */
     private Instant lastCaughtUpAt;
 
-    /** The revision of the last processed event. Accessed only by the watch's thread. */
+    /** The revision up to which all is sent. Accessed only by the watch's thread. */
     private Revision lastRevision;
 
     WatchStream(
@@ -76,7 +76,7 @@ final class WatchStream implements WatchEventSource {
         }
         try (subscription) {
             if (sendInitial(sink)) {
-                streamChanges(signals, sink);
+                streamChanges(subscription, signals, sink);
             }
         }
     }
@@ -108,7 +108,9 @@ final class WatchStream implements WatchEventSource {
         return !options.markInitialEnd() || sink.send(encoder.bookmark(lastRevision, true));
     }
 
-    private void streamChanges(WatchSignalQueue signals, Sink sink) throws InterruptedException {
+    private void streamChanges(
+            ResourceStore.Subscription subscription, WatchSignalQueue signals, Sink sink)
+            throws InterruptedException {
         Instant deadline = clock.instant().plus(options.timeout());
         Instant nextBookmark = clock.instant().plus(BOOKMARK_INTERVAL);
         while (true) {
@@ -118,6 +120,13 @@ final class WatchStream implements WatchEventSource {
             }
             if (options.bookmarks() && !now.isBefore(nextBookmark)) {
                 nextBookmark = now.plus(BOOKMARK_INTERVAL);
+                // Otherwise the revision of a quiet type would fall out of the history.
+                lastRevision =
+                        subscription
+                                .progress()
+                                .filter(revision ->
+                                        signals.isEmpty() && revision.isAfter(lastRevision))
+                                .orElse(lastRevision);
                 if (!sink.send(encoder.bookmark(lastRevision, false))) {
                     return;
                 }

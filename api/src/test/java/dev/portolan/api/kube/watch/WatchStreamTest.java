@@ -1,6 +1,7 @@
 package dev.portolan.api.kube.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.portolan.api.SystemObjectInitializer;
 import dev.portolan.api.flow.FlowControl;
@@ -37,12 +38,49 @@ class WatchStreamTest {
 
     @Test
     void expiresAWatchThatIsReadTooSlowly() throws InterruptedException {
-        assertExpiresAfterTwoEvents(new SlowClient());
+        assertExpiresAfterTwoEvents(new SlowClient(3));
     }
 
     @Test
     void expiresAWatchThatIsThrottledDuringItsInitialEvents() throws InterruptedException {
         assertExpiresAfterTwoEvents(new ThrottledClient());
+    }
+
+    @Test
+    void theBookmarksOfAQuietTypeFollowTheStore() {
+        try (var store = new InMemoryStore()) {
+            new SystemObjectInitializer(store, () -> now, new Random(1))
+                    .ensureNamespaces(List.of("a", "b", "c"));
+            ServedKind kind = KindRegistry.federation().byType(ResourceType.SERVICES).orElseThrow();
+            var query =
+                    Map.of("allowWatchBookmarks", List.of("true"), "resourceVersion", List.of("1"));
+            var request =
+                    new ApiRequest(
+                            "GET",
+                            "",
+                            query,
+                            "",
+                            "",
+                            "",
+                            new byte[0],
+                            UserIdentity.administrator("root"));
+            // With this clock, the first bookmark is due after ten milliseconds.
+            var handler =
+                    new WatchHandler(
+                            store,
+                            () -> {
+                                now = now.plusMillis(14_990);
+                                return now;
+                            });
+
+            await().untilAsserted(() -> {
+                ((ApiResponse.Stream) handler.watch(kind, Namespace.NONE, request))
+                        .source()
+                        .run(new SlowClient(1));
+                assertThat(events.getLast().text("object", "metadata", "resourceVersion"))
+                        .isEqualTo(store.revision().toString());
+            });
+        }
     }
 
     private void assertExpiresAfterTwoEvents(WatchEventSource.Sink client)
@@ -73,13 +111,19 @@ class WatchStreamTest {
         assertThat(events.getLast().text("object", "code")).isEqualTo("410");
     }
 
-    /** A client that takes three minutes to read each event, and disconnects after three events. */
+    /** A client that takes three minutes to read each event, and disconnects after some. */
     private final class SlowClient implements WatchEventSource.Sink {
+        private final int maxEvents;
+
+        SlowClient(int maxEvents) {
+            this.maxEvents = maxEvents;
+        }
+
         @Override
         public boolean send(Supplier<Optional<byte[]>> encoder) {
             encoder.get().map(Document::parse).ifPresent(events::add);
             now = now.plus(Duration.ofMinutes(3));
-            return events.size() < 3;
+            return events.size() < maxEvents;
         }
 
         @Override

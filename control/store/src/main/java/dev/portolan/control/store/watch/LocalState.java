@@ -154,7 +154,8 @@ public final class LocalState implements AutoCloseable {
                             from,
                             listener,
                             maxBacklog,
-                            this::unregister);
+                            this::unregister,
+                            this::publishedRevision);
             watch.start(initialEvents);
             watches.add(watch);
             return watch;
@@ -180,6 +181,16 @@ public final class LocalState implements AutoCloseable {
             closed = true;
             watches.terminateAll(new StoreException(Reason.CLOSED, "the store is closed"));
             revisionAdvanced.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Takes the lock, because the state advances before its events are published. */
+    private Revision publishedRevision() {
+        lock.lock();
+        try {
+            return state.revision();
         } finally {
             lock.unlock();
         }

@@ -16,10 +16,12 @@ import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * One watch on the store: its filter, its bounded backlog of events, and the virtual thread that
@@ -35,6 +37,7 @@ final class StoreWatch implements Subscription {
     private final WatchListener listener;
     private final int maxBacklog;
     private final Consumer<StoreWatch> onClosed;
+    private final Supplier<Revision> published;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition workAvailable = lock.newCondition();
@@ -49,13 +52,15 @@ final class StoreWatch implements Subscription {
             Revision startRevision,
             WatchListener listener,
             int maxBacklog,
-            Consumer<StoreWatch> onClosed) {
+            Consumer<StoreWatch> onClosed,
+            Supplier<Revision> published) {
         this.types = types;
         this.namespace = namespace;
         this.startRevision = startRevision;
         this.listener = listener;
         this.maxBacklog = maxBacklog;
         this.onClosed = onClosed;
+        this.published = published;
     }
 
     /**
@@ -109,6 +114,18 @@ final class StoreWatch implements Subscription {
         lock.lock();
         try {
             terminateLocked(reason);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public Optional<Revision> progress() {
+        Revision offered = published.get();
+        lock.lock();
+        try {
+            // An event and the end of the watch both signal the thread, which then waits no longer.
+            return lock.hasWaiters(workAvailable) ? Optional.of(offered) : Optional.empty();
         } finally {
             lock.unlock();
         }

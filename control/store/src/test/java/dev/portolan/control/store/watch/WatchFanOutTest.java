@@ -153,6 +153,21 @@ class WatchFanOutTest {
         assertThat(other.events).isEmpty();
     }
 
+    @Test
+    void reportsNoProgressBeyondAnUndeliveredEvent() throws InterruptedException {
+        var recorder = new Recorder();
+        recorder.pause();
+        var watch = localState.watch(List.of(), Namespace.NONE, Revision.ZERO, recorder);
+        create(localState, 1);
+        recorder.awaitCall();
+        assertThat(watch.progress()).isEmpty();
+
+        watch.close();
+        recorder.resume();
+        recorder.await(1);
+        assertThat(watch.progress()).isEmpty();
+    }
+
     private static LocalState newState(RetentionLimits limits) {
         return new LocalState(FederationState.empty(limits));
     }
