@@ -1,5 +1,6 @@
 package dev.portolan.scheduler.loop.cache;
 
+import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementPlugin;
 import dev.portolan.model.placement.PluginResponse;
 import dev.portolan.model.policy.PluginRule;
@@ -61,7 +62,7 @@ public final class PluginResponseCache {
                 .toList();
     }
 
-    /** Loads the responses that were stored with a past decision, in order to replay it. */
+    /** Loads the responses that were stored with a past decision. They count as expired. */
     public void restore(ResourceKey placement, List<PluginResponse> pluginResponses) {
         pluginResponses.forEach(response -> put(placement, Revision.ZERO, response.at(), response));
     }
@@ -111,6 +112,15 @@ public final class PluginResponseCache {
             ResourceKey placement, SelectedWorkload selected, ClusterCache cache, Instant now) {
         List<SchedulingEffect.CallPlugin> calls = new ArrayList<>();
         List<PluginRule> rules = selected.policy().spec().plugins();
+        if (!rules.isEmpty() && !responses.containsKey(placement)) {
+            // A new leader and a what-if query fall back on the last decision's responses.
+            cache.get(placement)
+                    .filter(_ -> cache.placements().containsKey(placement))
+                    .ifPresent(stored ->
+                            restore(
+                                    placement,
+                                    Placement.read(stored.content()).status().opinions()));
+        }
         Optional.ofNullable(responses.get(placement))
                 .ifPresent(byPlugin ->
                         byPlugin.keySet().retainAll(rules.stream().map(PluginRule::name).toList()));

@@ -10,6 +10,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.PluginResponse;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Tests that the scheduling loop calls placement plugins before a decision, and continues if a
@@ -34,9 +36,9 @@ final class PluginResponseCacheTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
 
     private final FirstFitDecider decider = new FirstFitDecider();
-    private final SchedulingLoop loop = new SchedulingLoop(decider);
+    private SchedulingLoop loop = new SchedulingLoop(decider);
 
-    private List<SchedulingEffect> startLoop(boolean pluginExists) {
+    private List<SchedulingEffect> startLoop(boolean pluginExists, StoredObject... further) {
         List<StoredObject> objects =
                 List.of(
                         stored(ResourceType.MEMBER_CLUSTERS, aCluster("fra").document()),
@@ -55,7 +57,10 @@ final class PluginResponseCacheTest {
                                         """)));
         return loop.step(
                         List.of(
-                                new SchedulingInput.Listed(new Revision(1), objects),
+                                new SchedulingInput.Listed(
+                                        new Revision(1),
+                                        Stream.concat(objects.stream(), Stream.of(further))
+                                                .toList()),
                                 new SchedulingInput.LeadershipChanged(Optional.of(new Term(1)))),
                         NOW)
                 .effects();
@@ -104,6 +109,30 @@ final class PluginResponseCacheTest {
         assertThat(decider.requests.getLast().pluginResponses())
                 .extracting(PluginResponse::fault)
                 .containsExactly("PlacementPlugin taste is missing or invalid");
+    }
+
+    @Test
+    void aNewLoopKeepsTheStoredRefusalsOfAPluginThatItCannotCall() {
+        var call = (SchedulingEffect.CallPlugin) startLoop(true).getFirst();
+        var results =
+                List.of(new PluginResponse.ClusterResult(new ClusterName("lon"), 0, "too warm"));
+        var response = new PluginResponse("taste", NOW, results, "");
+        Document placement =
+                respond(call, response, NOW).stream()
+                        .filter(SchedulingEffect.Commit.class::isInstance)
+                        .map(effect -> ((SchedulingEffect.Commit) effect).commit().placement())
+                        .findFirst()
+                        .orElseThrow()
+                        .edit(root ->
+                                root.withObject("/status")
+                                        .set("opinions", Json.array(List.of(response))));
+
+        loop = new SchedulingLoop(decider);
+        startLoop(true, stored(ResourceType.PLACEMENTS, placement));
+        respond(call, PluginResponse.failed("taste", NOW, "no answer"), NOW);
+
+        assertThat(decider.requests.getLast().pluginResponses())
+                .containsExactly(new PluginResponse("taste", NOW, results, "no answer"));
     }
 
     private List<SchedulingEffect> respond(
