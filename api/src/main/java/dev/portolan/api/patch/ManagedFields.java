@@ -102,16 +102,18 @@ record ManagedFields(FieldOwnership ownership, Map<ManagerId, String> times) {
                                 Operation.Update,
                                 "",
                                 managerFields.apiVersion());
-                VersionedSet moved = byManager.remove(first);
-                FieldSet merged = moved == null ? FieldSet.EMPTY : moved.fields();
-                byManager.remove(id);
-                byManager.put(
-                        bucket,
-                        new VersionedSet(
-                                merged.union(managerFields.fields()), managerFields.apiVersion()));
+                FieldSet merged = FieldSet.EMPTY;
+                for (ManagerId source : List.of(first, id, bucket)) {
+                    VersionedSet moved = byManager.remove(source);
+                    if (moved != null) {
+                        merged = merged.union(moved.fields());
+                        count--;
+                    }
+                }
+                byManager.put(bucket, new VersionedSet(merged, managerFields.apiVersion()));
                 newTimes.put(bucket, time(id));
                 firstOfVersion.put(managerFields.apiVersion(), bucket);
-                count--;
+                count++;
             }
         }
         return new ManagedFields(new FieldOwnership(byManager), newTimes);

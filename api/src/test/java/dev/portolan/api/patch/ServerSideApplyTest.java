@@ -248,6 +248,27 @@ class ServerSideApplyTest {
     }
 
     @Test
+    void keepsTheMergedFieldsIfTheClockGoesBack() {
+        Document object =
+                ServerSideApply.update(
+                        identical(DEPLOYMENT), Optional.empty(), deployment("", ""), ALICE, NOON);
+        for (int i = 0; i < 30; i++) {
+            String label = "l" + i;
+            Document next =
+                    object.edit(root -> root.withObject("/metadata/labels").put(label, "x"));
+            object =
+                    ServerSideApply.update(
+                            identical(DEPLOYMENT),
+                            Optional.of(object),
+                            next,
+                            FieldManager.of(i == 0 ? "ancient-changes" : "updater-" + i),
+                            NOON.minusSeconds(i));
+        }
+
+        assertThat(ownedPaths(object, "ancient-changes")).contains(".metadata.labels.l0");
+    }
+
+    @Test
     void mergesTheOldestOfManyUpdaters() {
         Document object =
                 ServerSideApply.update(
