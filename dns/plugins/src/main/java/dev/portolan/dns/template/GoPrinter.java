@@ -17,6 +17,8 @@ final class GoPrinter {
     /** The limit on width and precision. A DNS record cannot be longer. */
     private static final int MAX_WIDTH = 0xffff;
 
+    private static final int REPLACEMENT_CHARACTER = 0xfffd;
+
     private final String format;
     private final List<Object> values;
     private final StringBuilder text = new StringBuilder();
@@ -165,7 +167,11 @@ final class GoPrinter {
                     symbol + prefix + Long.toString(Math.abs(value), 16).toUpperCase(Locale.ROOT);
             case 'o' -> symbol + Long.toString(Math.abs(value), 8);
             case 'b' -> symbol + Long.toString(Math.abs(value), 2);
-            case 'c' -> Character.toString((int) value);
+            case 'c' ->
+                    Character.toString(
+                            value < 0 || value > Character.MAX_CODE_POINT
+                                    ? REPLACEMENT_CHARACTER
+                                    : (int) value);
             default -> badVerb(verb, value);
         };
     }

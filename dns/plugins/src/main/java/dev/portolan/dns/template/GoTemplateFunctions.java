@@ -110,6 +110,8 @@ public final class GoTemplateFunctions {
                     switch (value) {
                         case List<?> list -> list.get(checkIndex(key, list.size() - 1));
                         case String text -> (long) text.charAt(checkIndex(key, text.length() - 1));
+                        case Map<?, ?> _ when !(key instanceof String) ->
+                                throw new TemplateException("a map has only string keys");
                         case Map<?, ?> map -> Optional.<Object>ofNullable(map.get(key)).orElse("");
                         default ->
                                 throw new TemplateException("index expects a string, list or map");

@@ -128,9 +128,11 @@ final class TemplateParser {
     private TemplatePipeline parsePipeline(TemplateSegment.Action action, int firstToken) {
         TemplatePipeline pipeline =
                 new PipelineParser(action, firstToken, functions, variables, text).parse();
-        if (pipeline.variables().size() > 1 && !action.keyword().equals("range")) {
+        if (pipeline.variables().size() > (action.keyword().equals("range") ? 2 : 1)) {
             throw new TemplateException(
-                    "only range can declare two variables", text, action.position());
+                    "only range can declare two variables, and nothing can declare more",
+                    text,
+                    action.position());
         }
         return pipeline;
     }

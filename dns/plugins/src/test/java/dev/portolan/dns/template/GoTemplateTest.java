@@ -2,6 +2,9 @@ package dev.portolan.dns.template;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.google.common.collect.Lists;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -11,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 class GoTemplateTest {
     private static final Map<String, Object> DATA =
@@ -126,5 +130,33 @@ class GoTemplateTest {
         } finally {
             Locale.setDefault(Locale.Category.FORMAT, before);
         }
+    }
+
+    @Test
+    void failsOnlyWithItsOwnException() {
+        List<String> values =
+                List.of(
+                        "-1",
+                        "9999999999",
+                        "1.5",
+                        "true",
+                        ".Group",
+                        ".Group.none",
+                        ".Match",
+                        ".Question",
+                        "\"%c\"",
+                        "\"%.0g\"",
+                        "");
+        List<String> calls =
+                List.of("and", "not", "len", "index", "slice", "print", "printf", "eq", "ne", "lt");
+        for (List<String> words : Lists.cartesianProduct(calls, values, values)) {
+            Throwable failure =
+                    catchThrowable(() -> execute("{{ " + String.join(" ", words) + " }}"));
+            assertThat(Stream.ofNullable(failure))
+                    .as("%s", words)
+                    .allMatch(TemplateException.class::isInstance);
+        }
+        assertThatExceptionOfType(TemplateException.class)
+                .isThrownBy(() -> execute("{{ range $a, $b, $c := .Match }}{{ end }}"));
     }
 }

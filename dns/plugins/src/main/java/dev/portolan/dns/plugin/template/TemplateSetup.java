@@ -65,7 +65,7 @@ public final class TemplateSetup implements PluginSetup {
                 && arguments.get(2) instanceof Long bits) {
             try {
                 long number = Long.parseUnsignedLong(digits, base.intValue());
-                if (bits >= 64 || number >>> bits == 0) {
+                if (bits == 0 || bits >= 64 || number >>> bits == 0) {
                     return number;
                 }
             } catch (NumberFormatException e) {
