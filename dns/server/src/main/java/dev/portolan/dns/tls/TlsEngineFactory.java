@@ -8,11 +8,14 @@ import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.netty.util.ReferenceCountUtil;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.lang.ref.Cleaner;
+import java.lang.ref.Reference;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,6 +34,7 @@ record TlsEngineFactory(
         Optional<SslContext> boringSslContext) {
     private static final Logger log = LoggerFactory.getLogger(TlsEngineFactory.class);
     private static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
+    private static final Cleaner CLEANER = Cleaner.create();
 
     /**
      * Creates a factory for the fastest available TLS implementation.
@@ -45,10 +49,11 @@ record TlsEngineFactory(
                     OpenSsl.unavailabilityCause().toString());
             return new TlsEngineFactory(credentials, clientAuth, Optional.empty());
         }
-        return new TlsEngineFactory(
-                credentials,
-                clientAuth,
-                Optional.of(createBoringSslContext(credentials, clientAuth)));
+        SslContext context = createBoringSslContext(credentials, clientAuth);
+        var factory = new TlsEngineFactory(credentials, clientAuth, Optional.of(context));
+        // Each engine retains the context, so open connections outlive a rotation.
+        CLEANER.register(factory, () -> ReferenceCountUtil.release(context));
+        return factory;
     }
 
     private static SslContext createBoringSslContext(
@@ -73,7 +78,11 @@ record TlsEngineFactory(
      */
     SSLEngine newEngine() {
         if (boringSslContext.isPresent()) {
-            return boringSslContext.get().newEngine(ByteBufAllocator.DEFAULT);
+            try {
+                return boringSslContext.get().newEngine(ByteBufAllocator.DEFAULT);
+            } finally {
+                Reference.reachabilityFence(this);
+            }
         }
         SSLEngine engine = credentials.context().createSSLEngine();
         engine.setUseClientMode(false);

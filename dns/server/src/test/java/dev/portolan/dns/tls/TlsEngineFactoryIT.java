@@ -2,12 +2,16 @@ package dev.portolan.dns.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.portolan.dns.fixture.DnsTestCertificates;
 import dev.portolan.dns.socket.NonBlockingStream;
 import dev.portolan.dns.socket.PlaintextStream;
 import dev.portolan.dns.socket.TlsStream;
 
+import io.netty.util.ReferenceCountUtil;
+
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +25,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
@@ -69,6 +75,24 @@ class TlsEngineFactoryIT {
             assertThat(read).isEqualTo(-1);
             client.shutdown();
         }
+    }
+
+    @Test
+    void releasesTheNativeContextWithItsLastUser() throws Exception {
+        var factories =
+                new ArrayList<>(
+                        List.of(TlsEngineFactory.of(credentials(), TlsClientAuthMode.NOCERT)));
+        var context = factories.getFirst().boringSslContext();
+        assumeThat(context).as("BoringSSL native library for this platform").isPresent();
+        SSLEngine engine = factories.removeFirst().newEngine();
+
+        await().until(() -> {
+            System.gc();
+            return ReferenceCountUtil.refCnt(context.orElseThrow()) == 1;
+        });
+        ReferenceCountUtil.release(engine);
+
+        assertThat(ReferenceCountUtil.refCnt(context.orElseThrow())).isZero();
     }
 
     private void assertDelivers(NonBlockingStream from, NonBlockingStream to) throws IOException {
