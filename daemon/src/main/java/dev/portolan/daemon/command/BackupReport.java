@@ -37,9 +37,11 @@ final class BackupReport {
         List<List<String>> types = new ArrayList<>();
         backup.objectsByType()
                 .forEach((type, count) -> types.add(List.of(type, Integer.toString(count))));
+        String keys = String.join(", ", backup.encryptionKeys());
         return text(file, sizeBytes, backup.metadata())
                 + (types.isEmpty() ? "" : "\n" + ExplainReport.table(types))
-                + "\nThe backup is intact, and this version can restore it.\n";
+                + "\nThe backup is intact, and this version can restore it.\n"
+                + (keys.isEmpty() ? "" : "A restore needs these encryption keys: " + keys + "\n");
     }
 
     /**
@@ -61,11 +63,12 @@ final class BackupReport {
     }
 
     /**
-     * Returns the JSON for a verified backup, which adds {@code "objectsByType": {"configmaps":
-     * 2}}.
+     * Returns the JSON for a verified backup, which adds {@code "encryptionKeys": [],
+     * "objectsByType": {"configmaps": 2}}.
      */
     static ObjectNode json(Path file, long sizeBytes, Backup backup) {
         ObjectNode root = json(file, sizeBytes, backup.metadata());
+        root.set("encryptionKeys", Json.array(backup.encryptionKeys()));
         ObjectNode types = root.putObject("objectsByType");
         for (Map.Entry<String, Integer> type : backup.objectsByType().entrySet()) {
             types.put(type.getKey(), type.getValue());

@@ -95,6 +95,8 @@ class EncryptionAtRestIT {
                 .isNotEmpty();
         assertThat(filesContaining(directory, AFTER)).isEmpty();
         assertThat(filesContaining(backup, BEFORE)).isEmpty();
+        assertThat(ConfiguredNode.run("backup", "verify", backup).output())
+                .contains("needs these encryption keys: " + newKey + "\n");
         assertRestoresOnlyWith(keys, newKey, backup);
     }
 

@@ -1,5 +1,6 @@
 package dev.portolan.control.store.backup;
 
+import dev.portolan.control.store.encryption.SecretCipher;
 import dev.portolan.control.store.log.LogIndex;
 import dev.portolan.control.store.snapshot.SnapshotArchive;
 import dev.portolan.control.store.state.FederationState;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -70,5 +72,14 @@ public record Backup(BackupMetadata metadata, FederationState state) {
             counts.put(type.toString(), state.list(type, Namespace.NONE).size());
         }
         return counts;
+    }
+
+    /** Returns the sorted IDs of the encryption keys that a restore needs. */
+    public List<String> encryptionKeys() {
+        return SecretCipher.listSecrets(type -> state.list(type, Namespace.NONE)).stream()
+                .flatMap(secret -> SecretCipher.keyOf(secret).stream())
+                .distinct()
+                .sorted()
+                .toList();
     }
 }

@@ -106,7 +106,7 @@ public final class SecretCipher {
     }
 
     /** Returns the ID of the key that encrypts a stored object; empty if it is plaintext. */
-    static Optional<String> keyOf(StoredObject stored) {
+    public static Optional<String> keyOf(StoredObject stored) {
         return stored.key().type().holdsSecrets()
                 ? stored.content().optionalText(ENVELOPE, "key")
                 : Optional.empty();
