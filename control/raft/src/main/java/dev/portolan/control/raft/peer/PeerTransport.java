@@ -3,6 +3,8 @@ package dev.portolan.control.raft.peer;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
 
+import jdk.net.ExtendedSocketOptions;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -267,8 +269,7 @@ public final class PeerTransport implements AutoCloseable {
             throws IOException {
         Socket socket = new Socket();
         try {
-            socket.setTcpNoDelay(true);
-            socket.setKeepAlive(true);
+            configure(socket);
             socket.connect(
                     new InetSocketAddress(peer.host(), peer.port()),
                     (int) HANDSHAKE_TIMEOUT.toMillis());
@@ -315,11 +316,19 @@ public final class PeerTransport implements AutoCloseable {
         }
     }
 
+    /** Lets the kernel end a half-open connection after two minutes, instead of two hours. */
+    private static void configure(Socket socket) throws IOException {
+        socket.setTcpNoDelay(true);
+        socket.setKeepAlive(true);
+        socket.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, 60)
+                .setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, 10)
+                .setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, 6);
+    }
+
     private void authenticate(Socket socket, Endpoint local) {
         String address = String.valueOf(socket.getRemoteSocketAddress());
         try {
-            socket.setTcpNoDelay(true);
-            socket.setKeepAlive(true);
+            configure(socket);
             socket.setSoTimeout((int) HANDSHAKE_TIMEOUT.toMillis());
             SSLSocket tlsSocket = local.tls().handshakeAsServer(socket);
             Optional<PeerIdentity> caller = PeerVerifier.identity(tlsSocket);

@@ -9,15 +9,20 @@ import dev.portolan.model.control.NodeAddress;
 
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /** Tests requests, limits and reconnection between authenticated nodes. */
 class PeerTransportIT extends PeerTransportFixture {
@@ -101,6 +106,33 @@ class PeerTransportIT extends PeerTransportFixture {
             assertThat(failure(unanswered)).hasMessageContaining("was closed");
             assertThat(echo(a, ECHO, "again").get(10, TimeUnit.SECONDS)).isEqualTo("again");
         }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void probesAnIdleConnectionAfterAMinute() throws Exception {
+        PeerTransport a = start("a", AUTHORITY.sourceFor("north", "a"));
+        start("b", AUTHORITY.sourceFor("north", "b"));
+        echo(a, ECHO, "hello").get(10, TimeUnit.SECONDS);
+
+        Awaitility.await()
+                .untilAsserted(() ->
+                        assertThat(keepaliveSeconds(address("b").port()))
+                                .isNotEmpty()
+                                .allMatch(seconds -> seconds <= 60));
+    }
+
+    /** Returns the keepalive timers of the connections that a port has accepted. */
+    private static List<Long> keepaliveSeconds(int port) throws IOException {
+        var sockets = new StringBuilder();
+        for (Path table : List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"))) {
+            sockets.append(Files.exists(table) ? Files.readString(table) : "");
+        }
+        return Pattern.compile(":%04X \\S+ 01 \\S+ 02:(\\S+)".formatted(port))
+                .matcher(sockets)
+                .results()
+                .map(timer -> Long.parseLong(timer.group(1), 16) / 100)
+                .toList();
     }
 
     private static void callA(PeerTransport caller, NodeAddress route) throws Exception {
