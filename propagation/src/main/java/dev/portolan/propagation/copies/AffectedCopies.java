@@ -27,8 +27,9 @@ import java.util.Set;
 /**
  * Maps a change to the objects in one member whose plan it may affect. Pure.
  *
- * <p>Every input of a plan must be compared here. Only a copy that waits is planned again without a
- * change.
+ * <p>Every input of a plan must be compared here. A member learns only of the objects that it has
+ * or gets, and of those that {@linkplain #concernsAllMembers concern all members}. Only a copy that
+ * waits is planned again without a change.
  */
 final class AffectedCopies {
     private AffectedCopies() {}
