@@ -15,6 +15,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -204,6 +205,6 @@ public final class AutoscalingLoop implements Reconciler<ResourceKey> {
     }
 
     private static boolean isLive(StoredObject object) {
-        return !object.content().has("metadata", "deletionTimestamp");
+        return !ObjectFields.isTerminating(object.content());
     }
 }

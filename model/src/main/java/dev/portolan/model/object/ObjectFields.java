@@ -24,14 +24,19 @@ public final class ObjectFields {
         return strings(object.at("metadata", "finalizers"));
     }
 
-    /** Returns the status of the first condition of a type, such as {@code True}. */
-    public static String conditionStatus(Document object, String type) {
+    /** Returns the first status condition of a type. */
+    public static Optional<JsonNode> condition(Document object, String type) {
         for (JsonNode condition : object.at("status", "conditions")) {
             if (condition.path("type").asText().equals(type)) {
-                return condition.path("status").asText();
+                return Optional.of(condition);
             }
         }
-        return "";
+        return Optional.empty();
+    }
+
+    /** Returns the status of the first condition of a type, such as {@code True}. */
+    public static String conditionStatus(Document object, String type) {
+        return condition(object, type).map(found -> found.path("status").asText()).orElse("");
     }
 
     /** Returns the elements of an array as text, in an unmodifiable list. */

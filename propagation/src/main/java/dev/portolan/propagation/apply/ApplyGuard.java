@@ -4,6 +4,7 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.cluster.AdoptionScope;
 import dev.portolan.model.cluster.WorkloadAdoption;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
@@ -26,7 +27,7 @@ record ApplyGuard(CopyPlan.Apply apply, AdoptionScope adoption)
 
     @Override
     public Optional<String> reasonToRefuse(Document existing) {
-        if (isPod() && existing.has("metadata", "deletionTimestamp")) {
+        if (isPod() && ObjectFields.isTerminating(existing)) {
             return Optional.of("waits until an earlier Pod of the same name has terminated");
         }
         if (ManagedMetadata.haveSameFederation(existing, apply.body())) {

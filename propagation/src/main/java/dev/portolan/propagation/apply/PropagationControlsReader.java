@@ -1,5 +1,6 @@
 package dev.portolan.propagation.apply;
 
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.DriftRule;
 import dev.portolan.model.policy.PlacementPolicy;
@@ -160,7 +161,7 @@ public record PropagationControlsReader(
 
     private boolean isBeingDeleted(Namespace namespace) {
         return objects.apply(ResourceKey.of(ResourceType.NAMESPACES, namespace.name()))
-                .filter(object -> object.content().has("metadata", "deletionTimestamp"))
+                .filter(object -> ObjectFields.isTerminating(object.content()))
                 .isPresent();
     }
 

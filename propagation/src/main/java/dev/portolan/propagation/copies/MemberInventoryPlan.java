@@ -9,6 +9,7 @@ import dev.portolan.members.connect.ApiCatalog;
 import dev.portolan.members.inventory.ClusterProfiles;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.WorkloadAdoption;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
@@ -125,8 +126,7 @@ public record MemberInventoryPlan(Map<ResourceKey, Document> objects, Set<Warnin
                             profile.key().namespace().equals(input.options().namespace()))
                     .map(StoredObject::content)
                     .filter(profile ->
-                            ClusterProfiles.isOurs(profile)
-                                    && !profile.has("metadata", "deletionTimestamp"))
+                            ClusterProfiles.isOurs(profile) && !ObjectFields.isTerminating(profile))
                     .forEach(profile ->
                             add(
                                     new ResourceKey(type, Namespace.of(target), profile.name()),

@@ -1,8 +1,8 @@
 package dev.portolan.propagation.imports;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.service.TrafficSettings;
@@ -75,8 +75,7 @@ public final class DerivedService {
 
     /** Returns all cluster IPs that a member has allocated to a Service. */
     public static List<String> clusterIps(Document service) {
-        List<String> ips =
-                service.items("spec", "clusterIPs").stream().map(JsonNode::asText).toList();
+        List<String> ips = ObjectFields.strings(service.at("spec", "clusterIPs"));
         String primaryIp = service.text("spec", "clusterIP");
         return !ips.isEmpty() || primaryIp.isEmpty() ? ips : List.of(primaryIp);
     }

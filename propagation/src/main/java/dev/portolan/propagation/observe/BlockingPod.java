@@ -2,6 +2,7 @@ package dev.portolan.propagation.observe;
 
 import com.google.common.primitives.Ints;
 
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 
 import java.util.Comparator;
@@ -38,7 +39,7 @@ public record BlockingPod(String name, String uid, boolean isAbandoned) {
 
     private static boolean blocks(Document pod, Document copy) {
         return !InventoryCollector.isReady(pod)
-                && !pod.has("metadata", "deletionTimestamp")
+                && !ObjectFields.isTerminating(pod)
                 && !revision(pod).isEmpty()
                 && !revision(pod).equals(copy.text("status", "updateRevision"))
                 && isToBeUpdated(pod, copy);

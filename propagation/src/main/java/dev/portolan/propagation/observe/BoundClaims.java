@@ -1,6 +1,7 @@
 package dev.portolan.propagation.observe;
 
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ final class BoundClaims {
      */
     static boolean holdsData(Document claim) {
         return claim.text("status", "phase").equals("Bound")
-                && !claim.has("metadata", "deletionTimestamp")
+                && !ObjectFields.isTerminating(claim)
                 && claim.items("metadata", "ownerReferences").stream()
                         .noneMatch(owner -> owner.path("kind").asText().equals("Pod"));
     }

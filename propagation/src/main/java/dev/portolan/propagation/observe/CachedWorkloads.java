@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.autoscale.MemberWorkloads;
 import dev.portolan.model.autoscale.ObservedPod;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.quantity.Quantity;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -87,17 +88,13 @@ record CachedWorkloads(MemberView view, Map<ResourceKey, List<Document>> cachedP
 
     /** Reads a pod in the form of {@link CachedFields}. */
     private static ObservedPod read(Document pod) {
-        Optional<JsonNode> ready =
-                pod.at("status", "conditions")
-                        .valueStream()
-                        .filter(condition -> condition.path("type").asText().equals("Ready"))
-                        .findFirst();
+        Optional<JsonNode> ready = ObjectFields.condition(pod, "Ready");
         Map<String, Map<String, Long>> containers = new LinkedHashMap<>();
         pod.at("spec", "containerRequests")
                 .forEachEntry((name, requests) -> containers.put(name, amounts(requests)));
         return new ObservedPod(
                 pod.name(),
-                pod.has("metadata", "deletionTimestamp"),
+                ObjectFields.isTerminating(pod),
                 pod.optionalText("status", "phase").orElse("Pending").equals("Pending"),
                 pod.optionalText("status", "startTime").map(Instant::parse),
                 ready.filter(condition -> condition.path("status").asText().equals("False"))

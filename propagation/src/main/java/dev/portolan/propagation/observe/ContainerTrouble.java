@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.math.IntMath;
 
 import dev.portolan.members.informer.MemberSnapshot;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceKey;
@@ -59,8 +60,7 @@ public record ContainerTrouble(int restarts, String failure, List<BlockingPod> b
         List<JsonNode> containers =
                 pods.stream()
                         .filter(pod ->
-                                !pod.has("metadata", "deletionTimestamp")
-                                        && isCurrent(pod, copy, snapshot))
+                                !ObjectFields.isTerminating(pod) && isCurrent(pod, copy, snapshot))
                         .flatMap(ContainerTrouble::containers)
                         .toList();
         return new ContainerTrouble(

@@ -6,6 +6,7 @@ import dev.portolan.members.informer.MemberSnapshot;
 import dev.portolan.model.cluster.MemberStorageClass;
 import dev.portolan.model.cluster.NodePool;
 import dev.portolan.model.cluster.NodeShape;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
@@ -203,16 +204,12 @@ final class InventoryCollector {
 
     /** Returns true if a node or pod has the condition {@code Ready=True}. */
     static boolean isReady(Document object) {
-        return object.items("status", "conditions").stream()
-                .anyMatch(condition ->
-                        condition.path("type").asText().equals("Ready")
-                                && condition.path("status").asText().equals("True"));
+        return ObjectFields.conditionStatus(object, "Ready").equals("True");
     }
 
     /** Returns the pods that are ready and not being deleted. */
     static Stream<Document> serving(List<Document> pods) {
-        return pods.stream()
-                .filter(pod -> isReady(pod) && !pod.has("metadata", "deletionTimestamp"));
+        return pods.stream().filter(pod -> isReady(pod) && !ObjectFields.isTerminating(pod));
     }
 
     private static boolean isSchedulable(Document node) {

@@ -10,6 +10,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Gateway;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.collection.PersistentSet;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
@@ -180,8 +181,7 @@ final class MemberViewUpdater {
             namespaces =
                     namespaces.updated(
                             Namespace.of(key.name()),
-                            after.filter(namespace ->
-                                            !namespace.has("metadata", "deletionTimestamp"))
+                            after.filter(namespace -> !ObjectFields.isTerminating(namespace))
                                     .isPresent());
         } else if (type.equals(ResourceType.SERVICE_EXPORTS)
                 || type.equals(ResourceType.CLUSTER_PROPERTIES)) {
@@ -250,7 +250,7 @@ final class MemberViewUpdater {
     }
 
     private static boolean isTerminatingCopy(Document object) {
-        return object.has("metadata", "deletionTimestamp")
+        return ObjectFields.isTerminating(object)
                 && !ManagedMetadata.contentDigest(object).isEmpty();
     }
 

@@ -2,12 +2,10 @@ package dev.portolan.propagation.observe;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.quantity.Millicores;
 import dev.portolan.model.quantity.ResourceVector;
-
-import java.util.HashMap;
-import java.util.Map;
 
 /** Reads the resource lists of cached pods and nodes. Pure. */
 final class PodRequests {
@@ -33,10 +31,7 @@ final class PodRequests {
      * @throws IllegalArgumentException if an amount is negative or not a quantity
      */
     static ResourceVector parseResourceList(JsonNode amounts) {
-        Map<String, String> quantities = new HashMap<>();
-        amounts.properties()
-                .forEach(entry -> quantities.put(entry.getKey(), entry.getValue().asText()));
-        return requireNonNegative(ResourceVector.parse(quantities));
+        return requireNonNegative(ResourceVector.parse(ObjectFields.stringMap(amounts)));
     }
 
     private static ResourceVector requireNonNegative(ResourceVector amounts) {

@@ -7,6 +7,7 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.informer.MemberSnapshot;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Gateway;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -157,7 +158,7 @@ final class ServiceReports {
     private static Map<ServiceRef, Document> localExports(MemberSnapshot snapshot) {
         Map<ServiceRef, Document> exports = new HashMap<>();
         for (Document export : snapshot.all(ResourceType.SERVICE_EXPORTS)) {
-            if (!export.has("metadata", "deletionTimestamp")) {
+            if (!ObjectFields.isTerminating(export)) {
                 exports.put(new ServiceRef(export.namespace(), export.name()), export);
             }
         }

@@ -6,6 +6,7 @@ import static dev.portolan.propagation.report.StatusFields.putCount;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.workload.JobOutcome;
@@ -102,7 +103,7 @@ final class BatchStatusAggregator {
             StatusAggregationInput input, ObjectNode status, Collection<Document> copies) {
         List<String> states =
                 copies.stream()
-                        .flatMap(copy -> StatusFields.findCondition(copy, "Suspended").stream())
+                        .flatMap(copy -> ObjectFields.condition(copy, "Suspended").stream())
                         .map(condition -> condition.path("status").asText())
                         .toList();
         if (!states.isEmpty()) {

@@ -3,6 +3,7 @@ package dev.portolan.propagation.report;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.workload.JobOutcome;
@@ -40,7 +41,7 @@ final class PodStatusAggregator {
         }
         results.forEach((member, result) -> {
             Condition condition = result.toMemberCondition(member, input.now());
-            StatusFields.findCondition(input.template(), condition.type())
+            ObjectFields.condition(input.template(), condition.type())
                     .ifPresentOrElse(
                             status.withArrayProperty("conditions")::add,
                             () -> StatusFields.putCondition(status, condition));
@@ -99,8 +100,6 @@ final class PodStatusAggregator {
     }
 
     private static boolean isReady(Document pod) {
-        return StatusFields.findCondition(pod, "Ready")
-                .filter(condition -> condition.path("status").asText().equals("True"))
-                .isPresent();
+        return ObjectFields.conditionStatus(pod, "Ready").equals("True");
     }
 }

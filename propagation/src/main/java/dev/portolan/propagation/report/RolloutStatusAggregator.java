@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -191,8 +192,7 @@ final class RolloutStatusAggregator {
 
     private Optional<Condition> stalledCondition() {
         for (Map.Entry<ClusterName, Document> copy : input.placedCopies().entrySet()) {
-            JsonNode found =
-                    StatusFields.findCondition(copy.getValue(), "Progressing").orElse(null);
+            JsonNode found = ObjectFields.condition(copy.getValue(), "Progressing").orElse(null);
             if (found != null && found.path("reason").asText().equals(DEADLINE_EXCEEDED)) {
                 String message = copy.getKey() + ": " + found.path("message").asText();
                 return Optional.of(

@@ -9,7 +9,6 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 
 import java.util.Collection;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Writes status fields in the form that Kubernetes' controllers use. */
@@ -41,12 +40,6 @@ final class StatusFields {
             }
         }
         conditions.add(next);
-    }
-
-    static Optional<JsonNode> findCondition(Document object, String type) {
-        return object.items("status", "conditions").stream()
-                .filter(condition -> condition.path("type").asText().equals(type))
-                .findFirst();
     }
 
     /**

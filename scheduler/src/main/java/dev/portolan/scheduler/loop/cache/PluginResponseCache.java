@@ -1,10 +1,10 @@
 package dev.portolan.scheduler.loop.cache;
 
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.PlacementPlugin;
 import dev.portolan.model.placement.PluginResponse;
 import dev.portolan.model.policy.PluginRule;
-import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.scheduler.loop.cache.WorkloadCache.SelectedWorkload;
@@ -157,11 +157,7 @@ public final class PluginResponseCache {
     }
 
     private static Optional<PlacementPlugin> findPlugin(String name, ClusterCache cache) {
-        try {
-            return cache.get(PlacementPlugin.key(name))
-                    .map(object -> PlacementPlugin.read(object.content()));
-        } catch (DocumentException e) {
-            return Optional.empty();
-        }
+        return cache.get(PlacementPlugin.key(name))
+                .flatMap(object -> ObjectFields.tryRead(object.content(), PlacementPlugin::read));
     }
 }

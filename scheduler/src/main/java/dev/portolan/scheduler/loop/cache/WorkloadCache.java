@@ -3,6 +3,7 @@ package dev.portolan.scheduler.loop.cache;
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.SetMultimap;
 
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.DocumentException;
@@ -123,7 +124,7 @@ public final class WorkloadCache {
     public Optional<StoredObject> template(ResourceKey placement) {
         return Optional.ofNullable(templateKeys.get(placement))
                 .flatMap(cache::get)
-                .filter(object -> !object.content().has("metadata", "deletionTimestamp"))
+                .filter(object -> !ObjectFields.isTerminating(object.content()))
                 .filter(object -> !JobOutcome.isFinished(object));
     }
 

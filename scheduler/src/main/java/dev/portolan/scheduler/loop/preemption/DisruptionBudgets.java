@@ -2,6 +2,7 @@ package dev.portolan.scheduler.loop.preemption;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.LabelSelector;
@@ -14,7 +15,6 @@ import dev.portolan.scheduler.loop.cache.ClusterCache;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Evaluates the PodDisruptionBudgets that preemption tries to respect. A budget applies to the sum
@@ -66,17 +66,12 @@ final class DisruptionBudgets {
     private List<Budget> budgetsIn(Namespace namespace) {
         return cache.list(ResourceType.DISRUPTION_BUDGETS, namespace).stream()
                 .filter(object -> object.at("spec", "selector").isObject())
-                .flatMap(object -> parse(object).stream())
+                .flatMap(object -> ObjectFields.tryRead(object, DisruptionBudgets::parse).stream())
                 .toList();
     }
 
-    private static Optional<Budget> parse(Document object) {
-        try {
-            return Optional.of(
-                    new Budget(object.read(LabelSelector.class, "spec", "selector"), object));
-        } catch (DocumentException e) {
-            return Optional.empty();
-        }
+    private static Budget parse(Document object) {
+        return new Budget(object.read(LabelSelector.class, "spec", "selector"), object);
     }
 
     private static long allowedBy(Document budget, int placed, int desired) {
