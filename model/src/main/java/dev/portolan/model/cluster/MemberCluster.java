@@ -230,9 +230,7 @@ public record MemberCluster(
 
     /** Returns the status condition of this type, if there is one. */
     public Optional<Condition> condition(String type) {
-        return status.conditions().stream()
-                .filter(condition -> condition.type().equals(type))
-                .findFirst();
+        return Condition.find(status.conditions(), type);
     }
 
     /** Returns true if the agent's heartbeat is fresh. */
@@ -273,17 +271,12 @@ public record MemberCluster(
 
     /** Returns true if the control cluster can observe and change the member. */
     public boolean isReady() {
-        return status.conditions().stream()
-                .anyMatch(condition -> condition.type().equals(READY) && condition.isTrue());
+        return condition(READY).filter(Condition::isTrue).isPresent();
     }
 
     /** Returns true if the member has been Ready without interruption for at least this long. */
     public boolean hasBeenReadyFor(Duration duration, Instant now) {
-        return status.conditions().stream()
-                .anyMatch(condition ->
-                        condition.type().equals(READY)
-                                && condition.isTrue()
-                                && !condition.lastTransitionTime().plus(duration).isAfter(now));
+        return readySince().filter(since -> !since.plus(duration).isAfter(now)).isPresent();
     }
 
     /** Returns true if the member has reported its APIs, and this one is not among them. */
@@ -305,10 +298,7 @@ public record MemberCluster(
 
     /** Returns the time at which the member became Ready; empty if it is not Ready. */
     public Optional<Instant> readySince() {
-        return status.conditions().stream()
-                .filter(condition -> condition.type().equals(READY) && condition.isTrue())
-                .map(Condition::lastTransitionTime)
-                .findFirst();
+        return condition(READY).filter(Condition::isTrue).map(Condition::lastTransitionTime);
     }
 
     /**
@@ -316,10 +306,7 @@ public record MemberCluster(
      * reported.
      */
     public Optional<Instant> notReadySince() {
-        return status.conditions().stream()
-                .filter(condition -> condition.type().equals(READY) && !condition.isTrue())
-                .map(Condition::lastTransitionTime)
-                .findFirst();
+        return condition(READY).filter(ready -> !ready.isTrue()).map(Condition::lastTransitionTime);
     }
 
     /**

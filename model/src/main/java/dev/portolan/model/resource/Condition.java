@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A Kubernetes status condition.
@@ -21,6 +22,11 @@ public record Condition(
             String type, boolean isTrue, String reason, String message, Instant now) {
         return new Condition(
                 type, isTrue ? "True" : "False", reason, MessageText.abbreviate(message), now);
+    }
+
+    /** Returns the first condition of a type. */
+    public static Optional<Condition> find(List<Condition> conditions, String type) {
+        return conditions.stream().filter(condition -> condition.type().equals(type)).findFirst();
     }
 
     @JsonIgnore

@@ -29,9 +29,7 @@ public record VolumeProtection(
     public static Optional<VolumeProtection> of(
             ProtectedApplication.Status status, Map<String, String> substituteClasses) {
         Optional<Condition> suspended =
-                status.conditions().stream()
-                        .filter(condition -> condition.type().equals(CsiAddons.SUSPENDED))
-                        .findAny();
+                Condition.find(status.conditions(), CsiAddons.SUSPENDED);
         return status.primary()
                 .map(primary ->
                         new VolumeProtection(

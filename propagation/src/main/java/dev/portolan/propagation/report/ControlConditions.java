@@ -92,13 +92,13 @@ final class ControlConditions {
                                 suspension(placement, workload),
                                 isPlanned
                                         ? drift(placement, workload)
-                                        : find(before, Placement.DRIFTED),
+                                        : Condition.find(before, Placement.DRIFTED),
                                 isPlanned
                                         ? keep(placement, workload)
-                                        : find(before, Placement.KEPT_ON_DELETE),
+                                        : Condition.find(before, Placement.KEPT_ON_DELETE),
                                 controls.awaitingStart().contains(workload)
                                         ? Optional.of(start.decide(placement, template, now))
-                                        : find(before, Placement.STARTED).filter(Condition::isTrue))
+                                        : Condition.find(before, Placement.STARTED).filter(Condition::isTrue))
                         .flatMap(Optional::stream)
                         .map(condition -> condition.mergeInto(before).getLast())
                         .toList();
@@ -229,9 +229,5 @@ final class ControlConditions {
                                 .map(Placement.ClusterStatus::cluster))
                 .distinct()
                 .sorted();
-    }
-
-    private static Optional<Condition> find(List<Condition> conditions, String type) {
-        return conditions.stream().filter(condition -> condition.type().equals(type)).findAny();
     }
 }
