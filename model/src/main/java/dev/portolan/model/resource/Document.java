@@ -8,6 +8,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.portolan.model.patch.JsonEquality;
+
 import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -250,7 +252,7 @@ public abstract sealed class Document permits TreeDocument, PackedDocument {
      * numbers by value, so 1 equals 1.0.
      */
     public boolean isSameJson(Document other) {
-        return equals(other) || root().equals(Document::compare, other.root());
+        return equals(other) || JsonEquality.equal(root(), other.root());
     }
 
     /** Returns true if the documents differ at most in their {@code status}. */
@@ -268,13 +270,6 @@ public abstract sealed class Document permits TreeDocument, PackedDocument {
     /** Returns the JSON of {@link #toBytes()} as a string. */
     public String toJson() {
         return new String(toBytes(), StandardCharsets.UTF_8);
-    }
-
-    private static int compare(JsonNode left, JsonNode right) {
-        if (left.isNumber() && right.isNumber()) {
-            return left.decimalValue().compareTo(right.decimalValue());
-        }
-        return left.equals(right) ? 0 : 1;
     }
 
     /**
