@@ -2,12 +2,11 @@ package dev.portolan.model.override;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 
 import dev.portolan.model.cel.CelEnvironment;
 import dev.portolan.model.cel.CelException;
 import dev.portolan.model.cel.CelProgram;
+import dev.portolan.model.cel.CelProgramCache;
 
 /**
  * A CEL expression that computes a value for one member from the variables {@code member} ({@link
@@ -24,11 +23,8 @@ public record ValueExpression(@JsonValue String text) {
                     .withVariable(OBJECT);
 
     /** Compiled programs by source text, so that a decoded rule is a plain value. */
-    private static final Cache<String, CelProgram> PROGRAMS =
-            CacheBuilder.newBuilder()
-                    .maximumWeight(MAX_CACHED_CHARACTERS)
-                    .weigher((String text, CelProgram _) -> text.length())
-                    .build();
+    private static final CelProgramCache PROGRAMS =
+            new CelProgramCache(ENVIRONMENT, MAX_CACHED_CHARACTERS);
 
     /**
      * @throws IllegalArgumentException with the position and the reason, if the text does not
@@ -37,7 +33,7 @@ public record ValueExpression(@JsonValue String text) {
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public ValueExpression {
         try {
-            PROGRAMS.asMap().computeIfAbsent(text, ENVIRONMENT::compile);
+            PROGRAMS.compile(text);
         } catch (CelException e) {
             throw new IllegalArgumentException(
                     "is not a valid CEL expression: " + e.getMessage(), e);
@@ -50,6 +46,6 @@ public record ValueExpression(@JsonValue String text) {
     }
 
     CelProgram program() {
-        return PROGRAMS.asMap().computeIfAbsent(text, ENVIRONMENT::compile);
+        return PROGRAMS.compile(text);
     }
 }

@@ -1,12 +1,9 @@
 package dev.portolan.model.policy;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
-
 import dev.portolan.model.cel.CelBudget;
 import dev.portolan.model.cel.CelEnvironment;
 import dev.portolan.model.cel.CelException;
-import dev.portolan.model.cel.CelProgram;
+import dev.portolan.model.cel.CelProgramCache;
 import dev.portolan.model.resource.Document;
 
 import java.util.List;
@@ -28,11 +25,8 @@ public record HealthGate(String name, String expression) {
     private static final int MAX_CACHED_CHARACTERS = 200_000;
     private static final String OBJECT = "object";
     private static final CelEnvironment CEL = CelEnvironment.kubernetes().withVariable(OBJECT);
-    private static final Cache<String, CelProgram> PROGRAMS =
-            CacheBuilder.newBuilder()
-                    .maximumWeight(MAX_CACHED_CHARACTERS)
-                    .weigher((String text, CelProgram _) -> text.length())
-                    .build();
+    private static final CelProgramCache PROGRAMS =
+            new CelProgramCache(CEL, MAX_CACHED_CHARACTERS);
 
     public HealthGate {
         if (expression.length() > MAX_CHARACTERS) {
@@ -40,7 +34,7 @@ public record HealthGate(String name, String expression) {
                     "expression may have at most " + MAX_CHARACTERS + " characters");
         }
         try {
-            String type = compile(expression).resultTypeName();
+            String type = PROGRAMS.compile(expression).resultTypeName();
             if (!List.of("bool", "dyn").contains(type)) {
                 throw new IllegalArgumentException("expression must evaluate to bool, not " + type);
             }
@@ -52,7 +46,7 @@ public record HealthGate(String name, String expression) {
     /** Returns the reason why the copy does not pass. An expression that fails does not pass. */
     public Optional<String> objection(Document copy) {
         try {
-            return compile(expression)
+            return PROGRAMS.compile(expression)
                             .evaluateJson(Map.of(OBJECT, copy.node()), new CelBudget(MAX_UNITS))
                             .booleanValue()
                     ? Optional.empty()
@@ -60,9 +54,5 @@ public record HealthGate(String name, String expression) {
         } catch (CelException e) {
             return Optional.of("gate " + name + " cannot be evaluated: " + e.getMessage());
         }
-    }
-
-    private static CelProgram compile(String text) {
-        return PROGRAMS.asMap().computeIfAbsent(text, CEL::compile);
     }
 }

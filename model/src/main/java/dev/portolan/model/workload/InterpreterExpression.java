@@ -1,13 +1,11 @@
 package dev.portolan.model.workload;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 
 import dev.portolan.model.cel.CelBudget;
 import dev.portolan.model.cel.CelEnvironment;
 import dev.portolan.model.cel.CelException;
-import dev.portolan.model.cel.CelProgram;
+import dev.portolan.model.cel.CelProgramCache;
 import dev.portolan.model.resource.DocumentException;
 
 import java.util.List;
@@ -41,11 +39,8 @@ enum InterpreterExpression {
             CelEnvironment.kubernetes().withVariable(OBJECT).withVariable(COPIES);
 
     /** Compiled programs by source text, so that a decoded interpreter is a plain value. */
-    private static final Cache<String, CelProgram> PROGRAMS =
-            CacheBuilder.newBuilder()
-                    .maximumWeight(MAX_CACHED_CHARACTERS)
-                    .weigher((String text, CelProgram _) -> text.length())
-                    .build();
+    private static final CelProgramCache PROGRAMS =
+            new CelProgramCache(ENVIRONMENT, MAX_CACHED_CHARACTERS);
 
     private final String field;
     private final String resultType;
@@ -65,7 +60,7 @@ enum InterpreterExpression {
     void validate(ResourceInterpreter.Spec spec) {
         try {
             text(spec)
-                    .map(InterpreterExpression::compile)
+                    .map(PROGRAMS::compile)
                     .ifPresent(program -> {
                         if (this != STATUS && program.references(COPIES)) {
                             throw new CelException("only spec.status can use the variable copies");
@@ -88,7 +83,7 @@ enum InterpreterExpression {
         return text(spec)
                 .map(text -> {
                     JsonNode result =
-                            compile(text).evaluateJson(variables, new CelBudget(MAX_UNITS));
+                            PROGRAMS.compile(text).evaluateJson(variables, new CelBudget(MAX_UNITS));
                     if (!hasResultType(result)) {
                         throw wrongType(result.getNodeType().name().toLowerCase(Locale.ROOT));
                     }
@@ -118,9 +113,5 @@ enum InterpreterExpression {
 
     private CelException wrongType(String actual) {
         return new CelException("must evaluate to " + resultType + ", not " + actual);
-    }
-
-    private static CelProgram compile(String text) {
-        return PROGRAMS.asMap().computeIfAbsent(text, ENVIRONMENT::compile);
     }
 }
