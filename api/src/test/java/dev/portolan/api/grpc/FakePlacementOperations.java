@@ -117,14 +117,7 @@ final class FakePlacementOperations implements PlacementOperations {
                         new Revision(6),
                         Instant.EPOCH,
                         0),
-                new Placement.Status(
-                        List.of(),
-                        0,
-                        "2 replicas, packed: fra 2",
-                        List.of(CHOSEN),
-                        Map.of(),
-                        List.of(),
-                        List.of(new Placement.Decision(Instant.EPOCH, List.of(), "first"))));
+                Placement.Status.EMPTY.withReason("2 replicas, packed: fra 2").withVerdicts(List.of(CHOSEN)).withHistory(List.of(new Placement.Decision(Instant.EPOCH, List.of(), "first"))));
     }
 
     /** Returns the placement as the document that a watcher receives. */

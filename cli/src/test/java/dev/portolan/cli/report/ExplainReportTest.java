@@ -18,7 +18,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -202,13 +201,6 @@ class ExplainReportTest {
                         new Revision(17),
                         Instant.EPOCH,
                         0),
-                new Placement.Status(
-                        List.of(),
-                        0,
-                        "2 replicas in 1 cluster",
-                        verdicts,
-                        Map.of(),
-                        List.of(),
-                        history));
+                Placement.Status.EMPTY.withReason("2 replicas in 1 cluster").withVerdicts(verdicts).withHistory(history));
     }
 }

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Test;
 
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -82,7 +81,6 @@ class ReplicaReadinessTest {
                         new Revision(17),
                         Instant.EPOCH,
                         0),
-                new Placement.Status(
-                        List.of(), 0, "", List.of(), Map.of(), List.of(statuses), List.of()));
+                Placement.Status.EMPTY.withClusters(List.of(statuses)));
     }
 }

@@ -21,9 +21,4 @@ public record NodeShape(ResourceVector allocatable, ResourceVector free, int cou
                     "a node shape's count must be at least 1, not " + count);
         }
     }
-
-    /** Creates a shape in the first pool. */
-    public NodeShape(ResourceVector allocatable, ResourceVector free, int count) {
-        this(allocatable, free, count, 0);
-    }
 }

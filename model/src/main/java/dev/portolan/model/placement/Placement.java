@@ -120,10 +120,6 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             clusters = List.copyOf(clusters);
         }
 
-        public Dependency(String group, String plural, String name) {
-            this(group, plural, name, List.of());
-        }
-
         /** Returns true if the object follows the workload to the member. */
         public boolean goesTo(ClusterName member) {
             return clusters.isEmpty() || clusters.contains(member);
@@ -166,7 +162,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             List<ClusterReplicas> retainedVolumes)
             implements PlacementStatusBuilder.With {
         public static final Status EMPTY =
-                new Status(List.of(), 0, "", List.of(), Map.of(), List.of(), List.of());
+                new Status(List.of(), 0, "", List.of(), Map.of(), List.of(), List.of(), List.of(), 0, List.of(), List.of());
         public static final int MAX_HISTORY_ENTRIES = 10;
 
         public Status {
@@ -178,29 +174,6 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             nominated = List.copyOf(nominated);
             opinions = List.copyOf(opinions);
             retainedVolumes = List.copyOf(retainedVolumes);
-        }
-
-        /** Creates a status without preemption, plugin responses or retained volumes. */
-        public Status(
-                List<Condition> conditions,
-                int unplaced,
-                String reason,
-                List<PlacementVerdict> verdicts,
-                Map<String, Integer> refusals,
-                List<ClusterStatus> clusters,
-                List<Decision> history) {
-            this(
-                    conditions,
-                    unplaced,
-                    reason,
-                    verdicts,
-                    refusals,
-                    clusters,
-                    history,
-                    List.of(),
-                    0,
-                    List.of(),
-                    List.of());
         }
     }
 

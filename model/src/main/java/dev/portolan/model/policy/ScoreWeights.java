@@ -17,8 +17,7 @@ public record ScoreWeights(
         Optional<Double> cost,
         Optional<Double> carbon) {
     public static final ScoreWeights DEFAULT =
-            new ScoreWeights(
-                    Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+            new ScoreWeights(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
     public ScoreWeights {
         capacity = requireNonNegative("capacity", capacity);
@@ -27,15 +26,6 @@ public record ScoreWeights(
         stability = requireNonNegative("stability", stability);
         cost = requireNonNegative("cost", cost);
         carbon = requireNonNegative("carbon", carbon);
-    }
-
-    /** Creates weights that ignore cost and carbon intensity. */
-    public ScoreWeights(
-            Optional<Double> capacity,
-            Optional<Double> latency,
-            Optional<Double> storage,
-            Optional<Double> stability) {
-        this(capacity, latency, storage, stability, Optional.empty(), Optional.empty());
     }
 
     private static Optional<Double> requireNonNegative(String name, Optional<Double> weight) {

@@ -76,33 +76,20 @@ public record MemberService(Namespace namespace, Spec spec) {
             exportedMetadata = exportedMetadata == null ? ExportedMetadata.NONE : exportedMetadata;
         }
 
-        /**
-         * Creates a spec without session affinity or a local export, whose target ports equal its
-         * ports.
-         */
-        public Spec(
-                String service,
-                ClusterName cluster,
-                boolean headless,
-                List<ServicePort> ports,
-                List<String> clusterIps,
-                List<String> importIps,
-                List<String> gatewayAddresses,
-                List<ServiceEndpoint> endpoints,
-                String answer,
-                Map<String, String> labels) {
-            this(
+        /** Returns the spec of a Service that has no ports, addresses or export settings. */
+        public static Spec empty(String service, ClusterName cluster) {
+            return new Spec(
                     service,
                     cluster,
-                    headless,
-                    ports,
-                    clusterIps,
-                    importIps,
-                    gatewayAddresses,
-                    endpoints,
-                    answer,
-                    labels,
-                    ports,
+                    false,
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    "",
+                    Map.of(),
+                    List.of(),
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),

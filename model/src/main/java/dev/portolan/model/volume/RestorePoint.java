@@ -80,13 +80,6 @@ public record RestorePoint(Generation generation, Instant time, Optional<Source>
             }
         }
 
-        public Choice(
-                Optional<Instant> asOf,
-                Optional<Generation> generation,
-                Optional<Instant> notBefore) {
-            this(asOf, generation, notBefore, Optional.empty());
-        }
-
         /**
          * Returns the chosen point of each group.
          *

@@ -177,17 +177,7 @@ class ExportConflictsTest {
     @Test
     void aServiceWithoutAddressesIsNotExported() {
         MemberService.Spec importedOnly =
-                new MemberService.Spec(
-                        "web",
-                        new ClusterName("fra"),
-                        false,
-                        List.of(),
-                        List.of(),
-                        List.of("10.40.0.9"),
-                        List.of(),
-                        List.of(),
-                        "",
-                        Map.of());
+                MemberService.Spec.empty("web", new ClusterName("fra")).withImportIps(List.of("10.40.0.9"));
 
         assertThat(Export.of(Optional.of(Instant.EPOCH), new Revision(1), importedOnly)).isEmpty();
     }

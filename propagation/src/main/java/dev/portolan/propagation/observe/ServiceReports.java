@@ -142,17 +142,7 @@ final class ServiceReports {
     private static MemberService importOnly(ClusterName member, ServiceRef ref, List<String> ips) {
         return new MemberService(
                 ref.namespace(),
-                new MemberService.Spec(
-                        ref.name(),
-                        member,
-                        false,
-                        List.of(),
-                        List.of(),
-                        ips,
-                        List.of(),
-                        List.of(),
-                        "",
-                        Map.of()));
+                MemberService.Spec.empty(ref.name(), member).withImportIps(ips));
     }
 
     private static Map<ServiceRef, Document> localExports(MemberSnapshot snapshot) {

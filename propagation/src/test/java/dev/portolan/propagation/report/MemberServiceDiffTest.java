@@ -170,18 +170,8 @@ class MemberServiceDiffTest {
     private static MemberService service(String address) {
         return new MemberService(
                 Namespace.of("shop"),
-                new MemberService.Spec(
-                        "web",
-                        FRA,
-                        false,
-                        List.of(),
-                        List.of("10.40.0.1"),
-                        List.of(),
-                        List.of(),
-                        address.isEmpty()
+                MemberService.Spec.empty("web", FRA).withClusterIps(List.of("10.40.0.1")).withEndpoints(address.isEmpty()
                                 ? List.of()
-                                : List.of(new ServiceEndpoint(address, Optional.empty(), true)),
-                        "",
-                        Map.of()));
+                                : List.of(new ServiceEndpoint(address, Optional.empty(), true))));
     }
 }

@@ -120,7 +120,7 @@ final class OverriddenDemandTest {
 
         assertThat(web().spec().dependencies())
                 .containsExactly(
-                        new Placement.Dependency("", "configmaps", "web-settings"),
+                        new Placement.Dependency("", "configmaps", "web-settings", List.of()),
                         new Placement.Dependency("", "secrets", "mirror", List.of(LON)));
     }
 

@@ -58,8 +58,8 @@ final class SchedulingLoopTest {
         assertThat(placement.spec().request().display("cpu")).isEqualTo("500m");
         assertThat(placement.spec().dependencies())
                 .containsExactly(
-                        new Placement.Dependency("", "configmaps", "web-settings"),
-                        new Placement.Dependency("", "services", "web"));
+                        new Placement.Dependency("", "configmaps", "web-settings", List.of()),
+                        new Placement.Dependency("", "services", "web", List.of()));
         assertThat(placement.status().history()).hasSize(1);
         assertThat(placement.status().conditions())
                 .extracting(Condition::type, Condition::status)

@@ -249,7 +249,7 @@ final class SchedulingViewTest {
                         Revision.ZERO,
                         Instant.EPOCH,
                         0),
-                new Placement.Status(List.of(), 0, "", List.of(), Map.of(), reports, List.of()));
+                Placement.Status.EMPTY.withClusters(reports));
     }
 
     private static Document document(Placement placement) {

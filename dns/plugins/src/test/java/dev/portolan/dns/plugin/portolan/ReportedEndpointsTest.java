@@ -161,20 +161,11 @@ final class ReportedEndpointsTest {
 
     private void report(
             String service, boolean headless, int ports, List<ServiceEndpoint> endpoints) {
-        var spec =
-                new MemberService.Spec(
-                        service,
-                        FRA,
-                        headless,
-                        IntStream.rangeClosed(1, ports)
+        List<ServicePort> servicePorts = IntStream.rangeClosed(1, ports)
                                 .mapToObj(port -> new ServicePort("p" + port, "TCP", port))
-                                .toList(),
-                        List.of(),
-                        List.of(),
-                        addresses(),
-                        endpoints,
-                        "",
-                        Map.of());
+                                .toList();
+        var spec =
+                MemberService.Spec.empty(service, FRA).withHeadless(headless).withPorts(servicePorts).withGatewayAddresses(addresses()).withEndpoints(endpoints).withTargetPorts(servicePorts);
         builder.put(
                 new StoredObject(
                         MemberService.key(SHOP, service, FRA),
