@@ -62,10 +62,6 @@ public record WaveStatus(
                 Optional.empty());
     }
 
-    public WaveStatus withApprover(String user) {
-        return new WaveStatus(name, state, members, user, startedAt, healthyAt, finishedAt);
-    }
-
     /** Returns the wave in a state, with the times that entering the state sets and clears. */
     public WaveStatus enter(State next, Instant now) {
         if (next == state) {

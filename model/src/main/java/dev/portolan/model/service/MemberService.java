@@ -99,10 +99,6 @@ public record MemberService(Namespace namespace, Spec spec) {
                     false);
         }
 
-        public Spec asDrained() {
-            return withDrained(true);
-        }
-
         /**
          * Returns true if the Service can be exported. Returns false for an ExternalName, or if the
          * member only imports it.

@@ -157,10 +157,6 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
             return target.or(() -> primary);
         }
 
-        public Status withPrimary(Optional<ClusterName> newPrimary, Epoch newEpoch) {
-            return with().primary(newPrimary).epoch(newEpoch).build();
-        }
-
         public Status withPhase(String newPhase, String newReason) {
             return with().phase(newPhase).reason(newReason).build();
         }

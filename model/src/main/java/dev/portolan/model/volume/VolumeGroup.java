@@ -118,10 +118,6 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
                     Optional.empty(),
                     "");
         }
-
-        public Spec withLease(Optional<LeaseTerms> newLease, long newRenewed) {
-            return with().renewed(newRenewed).lease(newLease).build();
-        }
     }
 
     /**

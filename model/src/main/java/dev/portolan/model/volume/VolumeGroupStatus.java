@@ -108,11 +108,6 @@ public record VolumeGroupStatus(
                 });
     }
 
-    public VolumeGroupStatus withFencing(
-            Epoch newEpochSeen, boolean newWritable, Optional<StepDown> newStepDown) {
-        return with().epochSeen(newEpochSeen).writable(newWritable).stepDown(newStepDown).build();
-    }
-
     public VolumeGroupStatus withGeneration(
             Epoch newGenerationEpoch,
             Generation newGeneration,
@@ -123,9 +118,5 @@ public record VolumeGroupStatus(
                 .verified(newVerified)
                 .generationEpoch(newGenerationEpoch)
                 .build();
-    }
-
-    public VolumeGroupStatus withTransfers(int newReceiverPort, List<TargetProgress> newSent) {
-        return with().sent(newSent).receiverPort(newReceiverPort).build();
     }
 }

@@ -209,47 +209,11 @@ class ExportConflictsTest {
 
     private static MemberService.Spec spec(
             String cluster, boolean headless, int affinitySeconds, ServicePort... ports) {
-        return new MemberService.Spec(
-                "web",
-                new ClusterName(cluster),
-                headless,
-                List.of(ports),
-                headless ? List.of() : List.of("10.40.0.1"),
-                List.of(),
-                List.of(),
-                List.of(),
-                "",
-                Map.of(),
-                List.of(),
-                Optional.of(affinitySeconds).filter(seconds -> seconds > 0),
-                Optional.empty(),
-                Optional.empty(),
-                false,
-                ExportedMetadata.NONE,
-                TrafficSettings.DEFAULT,
-                false);
+        return new MemberService.Spec("web", new ClusterName(cluster), headless, List.of(ports), headless ? List.of() : List.of("10.40.0.1"), List.of(), List.of(), List.of(), "", Map.of(), List.of(), Optional.of(affinitySeconds).filter(seconds -> seconds > 0), Optional.empty(), Optional.empty(), false, ExportedMetadata.NONE, TrafficSettings.DEFAULT, false);
     }
 
     private static MemberService.Spec exportedAt(
             MemberService.Spec spec, Optional<Instant> exportTime) {
-        return new MemberService.Spec(
-                spec.service(),
-                spec.cluster(),
-                spec.headless(),
-                spec.ports(),
-                spec.clusterIps(),
-                spec.importIps(),
-                spec.gatewayAddresses(),
-                spec.endpoints(),
-                spec.answer(),
-                spec.labels(),
-                spec.targetPorts(),
-                spec.sessionAffinitySeconds(),
-                exportTime,
-                spec.servingSince(),
-                spec.drained(),
-                spec.exportedMetadata(),
-                spec.traffic(),
-                false);
+        return spec.withExportedAt(exportTime);
     }
 }

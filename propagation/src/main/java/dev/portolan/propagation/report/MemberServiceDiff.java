@@ -52,7 +52,7 @@ final class MemberServiceDiff {
                         .map(service ->
                                 isDrained
                                         ? new MemberService(
-                                                service.namespace(), service.spec().asDrained())
+                                                service.namespace(), service.spec().withDrained(true))
                                         : service)
                         .map(service -> withServingSince(before, service, now));
         if (reported.isEmpty()) {

@@ -34,7 +34,7 @@ record WaveStep(WaveStatus wave, String message, Optional<Instant> wakeAt) {
                                 given.version() == target && given.wave().equals(wave.name()))
                         .map(Rollout.Approval::user);
         var turn = new Turn(rule, target, input);
-        WaveStatus current = approver.map(wave::withApprover).orElse(wave);
+        WaveStatus current = approver.map(wave::withApprovedBy).orElse(wave);
         if (wave.members().isEmpty()) {
             // An emptied wave waits. Otherwise an outage would bypass the canary or an approval.
             boolean isRunning = wave.state().isRunning();

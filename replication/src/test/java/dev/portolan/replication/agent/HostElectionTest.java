@@ -96,7 +96,7 @@ class HostElectionTest {
     private static VolumeGroupStatus status(
             String host, long writer, Optional<HostRequest> request) {
         return VolumeGroupStatus.EMPTY
-                .withFencing(new Epoch(3), true, Optional.empty())
+                .withEpochSeen(new Epoch(3)).withWritable(true)
                 .withGeneration(
                         new Epoch(3),
                         new Generation(40),

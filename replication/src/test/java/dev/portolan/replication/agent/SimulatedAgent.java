@@ -413,8 +413,8 @@ public final class SimulatedAgent {
                         : Optional.of(generations.lastEntry().getValue());
         VolumeGroupStatus fencing =
                 VolumeGroupStatus.EMPTY
-                        .withFencing(ledger().epochSeen(), isWritable(), ledger().stepDown())
-                        .withTransfers(7070, List.of())
+                        .withEpochSeen(ledger().epochSeen()).withWritable(isWritable()).withStepDown(ledger().stepDown())
+                        .withReceiverPort(7070)
                         .withWitnessPort(7071)
                         .withHost(VolumeGroupHost.of("", "", false, "", ledger().writer()))
                         .withLease(fence.leaseStatus(""))

@@ -53,8 +53,7 @@ class WitnessVoteTest {
                                         List.of(),
                                         new Epoch(specEpoch))
                                 .withPrimary(Optional.of(new ClusterName(primary))),
-                        VolumeGroupStatus.EMPTY.withFencing(
-                                new Epoch(epochSeen), false, Optional.empty()));
+                        VolumeGroupStatus.EMPTY.withEpochSeen(new Epoch(epochSeen)).withWritable(false));
         return WitnessVote.cast(Optional.of(stored), GROUP, new ClusterName("a"), new Epoch(5));
     }
 }

@@ -53,7 +53,7 @@ class FailoverFencingTest {
                             FencingFixture.member(B, true, true, 0)));
     private ReplicationReconciler.State state = ReplicationReconciler.State.INITIAL;
     private ProtectedApplication.Status status =
-            ProtectedApplication.Status.EMPTY.withPrimary(Optional.of(A), FIRST);
+            ProtectedApplication.Status.EMPTY.withPrimary(Optional.of(A)).withEpoch(FIRST);
     private Grant grant = new Grant(FencingFixture.GROUP, FIRST, A, Generation.NONE, "first: a");
     private VolumeLease lease = lease(true, B);
     private VolumeGroup.Spec specOfB =
@@ -62,7 +62,7 @@ class FailoverFencingTest {
             VolumeGroup.Spec.of(FencingFixture.GROUP, Role.Secondary, List.of(), SECOND);
     private VolumeGroupStatus statusOfB =
             VolumeGroupStatus.EMPTY
-                    .withFencing(FIRST, false, Optional.empty())
+                    .withEpochSeen(FIRST).withWritable(false)
                     .withGeneration(
                             FIRST, new Generation(5), Optional.of(FencingFixture.START), true);
     private Optional<ClusterName> attested = Optional.empty();
@@ -73,7 +73,7 @@ class FailoverFencingTest {
         reconcileAt(0, 1, 20);
         assertThat(specOfB.role()).isEqualTo(Role.Candidate);
 
-        statusOfB = statusOfB.withFencing(SECOND, false, Optional.empty());
+        statusOfB = statusOfB.withEpochSeen(SECOND).withWritable(false);
         reconcileAt(21, 29);
         assertThat(specOfB.role()).isEqualTo(Role.Candidate);
         reconcileAt(30);
@@ -96,7 +96,7 @@ class FailoverFencingTest {
         reconcileAt(0);
         assertThat(grant.epoch()).isEqualTo(SECOND);
         lease = lease(false, B);
-        statusOfB = statusOfB.withFencing(SECOND, false, Optional.empty());
+        statusOfB = statusOfB.withEpochSeen(SECOND).withWritable(false);
         statusOfA =
                 Optional.of(
                         statusOfB.withHost(
@@ -133,7 +133,7 @@ class FailoverFencingTest {
 
         attested = Optional.of(A);
         reconcileAt(1, 2);
-        statusOfB = statusOfB.withFencing(SECOND, false, Optional.empty());
+        statusOfB = statusOfB.withEpochSeen(SECOND).withWritable(false);
         reconcileAt(3);
         assertThat(specOfB.role()).isEqualTo(Role.Primary);
     }
@@ -151,7 +151,7 @@ class FailoverFencingTest {
     @Test
     void namesTheTargetFromTheRequestForAPodUntilItIsPrimary() {
         reconcileAt(0, 1);
-        statusOfB = statusOfB.withFencing(SECOND, false, Optional.empty());
+        statusOfB = statusOfB.withEpochSeen(SECOND).withWritable(false);
         reconcileAt(2, 11, 12);
         assertThat(status.workloadMember()).contains(A);
 
@@ -162,7 +162,7 @@ class FailoverFencingTest {
         assertThat(status.primary()).contains(A);
         assertThat(status.workloadMember()).contains(B);
 
-        statusOfB = statusOfB.withFencing(SECOND, true, Optional.empty());
+        statusOfB = statusOfB.withEpochSeen(SECOND).withWritable(true);
         reconcileAt(15);
         assertThat(status.primary()).contains(B);
         assertThat(status.target()).isEmpty();
@@ -173,7 +173,7 @@ class FailoverFencingTest {
         grant = new Grant(FencingFixture.GROUP, SECOND, A, new Generation(9), "failover: a");
         reconcileAt(0, 1);
         assertThat(grant.primary()).isEqualTo(A);
-        statusOfB = statusOfB.withFencing(SECOND, false, Optional.empty());
+        statusOfB = statusOfB.withEpochSeen(SECOND).withWritable(false);
         reconcileAt(2);
         assertThat(grant.primary()).isEqualTo(B);
     }
@@ -189,7 +189,7 @@ class FailoverFencingTest {
                         FIRST,
                         A,
                         List.of(old, new VolumeLease.Entry(successor, true)));
-        VolumeGroupStatus writing = statusOfB.withFencing(FIRST, true, Optional.empty());
+        VolumeGroupStatus writing = statusOfB.withEpochSeen(FIRST).withWritable(true);
         specOfA = VolumeGroup.Spec.of(FencingFixture.GROUP, Role.Primary, List.of(), FIRST);
 
         statusOfA = Optional.of(writing.withLease(new VolumeGroup.LeaseStatus(1, 8, 0, "")));

@@ -39,8 +39,7 @@ import java.util.Set;
  */
 class ProtectionStatusBuilderTest {
     private static final ProtectedApplication.Status CONFIRMED =
-            ProtectedApplication.Status.EMPTY.withPrimary(
-                    Optional.of(new ClusterName("fra")), new Epoch(1));
+            ProtectedApplication.Status.EMPTY.withPrimary(Optional.of(new ClusterName("fra"))).withEpoch(new Epoch(1));
 
     @Test
     void fencedConditionRequiresConfirmationByAnAgent() {
