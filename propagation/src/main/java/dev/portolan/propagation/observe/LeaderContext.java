@@ -6,6 +6,7 @@ import dev.portolan.members.MembersOptions;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.EventSink;
+import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
@@ -14,6 +15,8 @@ import dev.portolan.propagation.apply.CopyKey;
 import dev.portolan.propagation.apply.DesiredObject;
 import dev.portolan.propagation.desired.FederationFeed;
 import dev.portolan.propagation.desired.FederationSnapshot;
+
+import org.slf4j.Logger;
 
 import java.time.InstantSource;
 import java.util.Optional;
@@ -56,6 +59,12 @@ public record LeaderContext(
     /** Records a warning with {@link #recordOnCopy}. */
     public void warn(CopyKey copy, String reason, String message) {
         recordOnCopy(copy, EventSink.Severity.Warning, reason, message);
+    }
+
+    /** Returns a reporter that records events and writes to a controller's log. */
+    public SkippedObjectReporter newSkippedObjectReporter(Logger log) {
+        return new SkippedObjectReporter(
+                events, (key, cause) -> log.warn("event=set-aside object=\"{}\"", key, cause));
     }
 
     /** Reconciles with the current snapshot. Before the first one, there is nothing to do. */

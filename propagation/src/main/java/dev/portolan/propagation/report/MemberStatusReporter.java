@@ -53,10 +53,7 @@ public final class MemberStatusReporter implements Reconciler<ClusterName> {
 
     public MemberStatusReporter(LeaderContext leader) {
         this.leader = leader;
-        setAside =
-                new SkippedObjectReporter(
-                        leader.events(),
-                        (key, cause) -> LOG.warn("event=set-aside object=\"{}\"", key, cause));
+        setAside = leader.newSkippedObjectReporter(LOG);
     }
 
     @Override

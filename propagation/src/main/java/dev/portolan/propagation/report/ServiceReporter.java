@@ -43,10 +43,7 @@ public final class ServiceReporter implements Reconciler<ResourceKey> {
 
     public ServiceReporter(LeaderContext leader) {
         this.leader = leader;
-        setAside =
-                new SkippedObjectReporter(
-                        leader.events(),
-                        (key, cause) -> LOG.warn("event=set-aside object=\"{}\"", key, cause));
+        setAside = leader.newSkippedObjectReporter(LOG);
     }
 
     @Override

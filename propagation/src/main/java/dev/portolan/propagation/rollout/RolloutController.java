@@ -6,7 +6,6 @@ import com.google.common.collect.Sets;
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceStore.Subscription;
@@ -55,10 +54,7 @@ public final class RolloutController implements Reconciler<ResourceKey> {
     public RolloutController(LeaderContext leader, ResourceStore limitedStore) {
         this.leader = leader;
         writer = new RolloutWriter(leader.store(), limitedStore);
-        var setAside =
-                new SkippedObjectReporter(
-                        leader.events(),
-                        (key, cause) -> LOG.warn("event=set-aside object=\"{}\"", key, cause));
+        var setAside = leader.newSkippedObjectReporter(LOG);
         steps =
                 new RolloutReconciler(
                         writer,
