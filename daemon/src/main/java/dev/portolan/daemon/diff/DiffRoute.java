@@ -1,4 +1,6 @@
 package dev.portolan.daemon.diff;
+import dev.portolan.api.kube.verb.ScratchStore;
+import dev.portolan.api.kube.verb.DryRunApplier;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;

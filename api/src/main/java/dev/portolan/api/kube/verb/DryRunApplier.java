@@ -1,11 +1,8 @@
-package dev.portolan.daemon.diff;
+package dev.portolan.api.kube.verb;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.kube.verb.DryRunResult;
-import dev.portolan.api.kube.verb.ResourceRequest;
-import dev.portolan.api.kube.verb.VerbDispatcher;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.schema.KindLookup;
@@ -28,7 +25,7 @@ import java.util.Optional;
  * result goes into a scratch store, so that a later manifest sees the earlier ones, such as its
  * Namespace. Not thread-safe.
  */
-final class DryRunApplier {
+public final class DryRunApplier {
     private static final String KUBECTL = "kubectl";
     private static final String CLIENT_SIDE_APPLY = "kubectl-client-side-apply";
 
@@ -42,7 +39,7 @@ final class DryRunApplier {
      * @param request the diff request, with the parameters {@code namespace} and {@code
      *     fieldManager}
      */
-    DryRunApplier(ScratchStore store, VerbDispatcher verbs, KindLookup kinds, ApiRequest request) {
+    public DryRunApplier(ScratchStore store, VerbDispatcher verbs, KindLookup kinds, ApiRequest request) {
         this.store = store;
         this.verbs = verbs;
         this.kinds = kinds;
@@ -54,7 +51,7 @@ final class DryRunApplier {
      *
      * @throws dev.portolan.api.protocol.ApiException if the apply would be refused
      */
-    Optional<WhatIf.ObjectApplied> apply(Document manifest) {
+    public Optional<WhatIf.ObjectApplied> apply(Document manifest) {
         ResourceRequest apply = applyRequest(manifest);
         ResourceKey key = apply.key();
         Optional<Document> before =

@@ -1,4 +1,4 @@
-package dev.portolan.daemon.diff;
+package dev.portolan.api.kube.verb;
 
 import dev.portolan.model.placement.StoreState;
 import dev.portolan.model.resource.Namespace;
@@ -21,11 +21,11 @@ import java.util.function.UnaryOperator;
  * A private continuation of the store's state, whose writes nobody else sees. It has no history and
  * no watches. Not thread-safe.
  */
-final class ScratchStore implements ResourceStore {
+public final class ScratchStore implements ResourceStore {
     private final UnaryOperator<StoredObject> decrypt;
     private StoreState state;
 
-    ScratchStore(StoreState state, UnaryOperator<StoredObject> decrypt) {
+    public ScratchStore(StoreState state, UnaryOperator<StoredObject> decrypt) {
         this.decrypt = decrypt;
         this.state = state;
     }
