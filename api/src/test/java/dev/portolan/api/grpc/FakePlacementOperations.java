@@ -117,7 +117,13 @@ final class FakePlacementOperations implements PlacementOperations {
                         new Revision(6),
                         Instant.EPOCH,
                         0),
-                Placement.Status.EMPTY.withReason("2 replicas, packed: fra 2").withVerdicts(List.of(CHOSEN)).withHistory(List.of(new Placement.Decision(Instant.EPOCH, List.of(), "first"))));
+                Placement.Status.EMPTY
+                        .withReason("2 replicas, packed: fra 2")
+                        .withVerdicts(List.of(CHOSEN))
+                        .withHistory(
+                                List.of(
+                                        new Placement.Decision(
+                                                Instant.EPOCH, List.of(), "first"))));
     }
 
     /** Returns the placement as the document that a watcher receives. */

@@ -123,7 +123,9 @@ final class MemberModel {
     }
 
     List<NodeShape> nodeShapes() {
-        return nodes.stream().map(node -> new NodeShape(node.allocatable, node.free(), 1, 0)).toList();
+        return nodes.stream()
+                .map(node -> new NodeShape(node.allocatable, node.free(), 1, 0))
+                .toList();
     }
 
     MemberCluster.Spec spec() {

@@ -201,6 +201,9 @@ class ExplainReportTest {
                         new Revision(17),
                         Instant.EPOCH,
                         0),
-                Placement.Status.EMPTY.withReason("2 replicas in 1 cluster").withVerdicts(verdicts).withHistory(history));
+                Placement.Status.EMPTY
+                        .withReason("2 replicas in 1 cluster")
+                        .withVerdicts(verdicts)
+                        .withHistory(history));
     }
 }

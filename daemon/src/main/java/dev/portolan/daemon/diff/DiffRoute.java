@@ -1,6 +1,4 @@
 package dev.portolan.daemon.diff;
-import dev.portolan.api.kube.verb.ScratchStore;
-import dev.portolan.api.kube.verb.DryRunApplier;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -9,6 +7,8 @@ import dev.portolan.api.access.RbacAuthorizer;
 import dev.portolan.api.body.RequestBodyParser;
 import dev.portolan.api.grpc.PlacementJsonRoutes;
 import dev.portolan.api.grpc.RpcException;
+import dev.portolan.api.kube.verb.DryRunApplier;
+import dev.portolan.api.kube.verb.ScratchStore;
 import dev.portolan.api.kube.verb.VerbDispatcher;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;

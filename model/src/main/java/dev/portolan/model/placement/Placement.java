@@ -162,7 +162,9 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             List<ClusterReplicas> retainedVolumes)
             implements PlacementStatusBuilder.With {
         public static final Status EMPTY =
-                new Status(List.of(), 0, "", List.of(), Map.of(), List.of(), List.of(), List.of(), 0, List.of(), List.of());
+                new Status(
+                        List.of(), 0, "", List.of(), Map.of(), List.of(), List.of(), List.of(), 0,
+                        List.of(), List.of());
         public static final int MAX_HISTORY_ENTRIES = 10;
 
         public Status {

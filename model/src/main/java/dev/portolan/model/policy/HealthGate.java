@@ -25,8 +25,7 @@ public record HealthGate(String name, String expression) {
     private static final int MAX_CACHED_CHARACTERS = 200_000;
     private static final String OBJECT = "object";
     private static final CelEnvironment CEL = CelEnvironment.kubernetes().withVariable(OBJECT);
-    private static final CelProgramCache PROGRAMS =
-            new CelProgramCache(CEL, MAX_CACHED_CHARACTERS);
+    private static final CelProgramCache PROGRAMS = new CelProgramCache(CEL, MAX_CACHED_CHARACTERS);
 
     public HealthGate {
         if (expression.length() > MAX_CHARACTERS) {

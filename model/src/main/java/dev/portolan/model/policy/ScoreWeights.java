@@ -17,7 +17,13 @@ public record ScoreWeights(
         Optional<Double> cost,
         Optional<Double> carbon) {
     public static final ScoreWeights DEFAULT =
-            new ScoreWeights(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+            new ScoreWeights(
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty());
 
     public ScoreWeights {
         capacity = requireNonNegative("capacity", capacity);

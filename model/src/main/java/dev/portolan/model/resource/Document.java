@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.portolan.model.patch.JsonEquality;
+
+import org.jspecify.annotations.Nullable;
 
 import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;

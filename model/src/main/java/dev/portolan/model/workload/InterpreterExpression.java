@@ -83,7 +83,8 @@ enum InterpreterExpression {
         return text(spec)
                 .map(text -> {
                     JsonNode result =
-                            PROGRAMS.compile(text).evaluateJson(variables, new CelBudget(MAX_UNITS));
+                            PROGRAMS.compile(text)
+                                    .evaluateJson(variables, new CelBudget(MAX_UNITS));
                     if (!hasResultType(result)) {
                         throw wrongType(result.getNodeType().name().toLowerCase(Locale.ROOT));
                     }

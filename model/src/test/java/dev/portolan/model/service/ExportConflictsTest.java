@@ -177,7 +177,8 @@ class ExportConflictsTest {
     @Test
     void aServiceWithoutAddressesIsNotExported() {
         MemberService.Spec importedOnly =
-                MemberService.Spec.empty("web", new ClusterName("fra")).withImportIps(List.of("10.40.0.9"));
+                MemberService.Spec.empty("web", new ClusterName("fra"))
+                        .withImportIps(List.of("10.40.0.9"));
 
         assertThat(Export.of(Optional.of(Instant.EPOCH), new Revision(1), importedOnly)).isEmpty();
     }
@@ -209,7 +210,25 @@ class ExportConflictsTest {
 
     private static MemberService.Spec spec(
             String cluster, boolean headless, int affinitySeconds, ServicePort... ports) {
-        return new MemberService.Spec("web", new ClusterName(cluster), headless, List.of(ports), headless ? List.of() : List.of("10.40.0.1"), List.of(), List.of(), List.of(), "", Map.of(), List.of(), Optional.of(affinitySeconds).filter(seconds -> seconds > 0), Optional.empty(), Optional.empty(), false, ExportedMetadata.NONE, TrafficSettings.DEFAULT, false);
+        return new MemberService.Spec(
+                "web",
+                new ClusterName(cluster),
+                headless,
+                List.of(ports),
+                headless ? List.of() : List.of("10.40.0.1"),
+                List.of(),
+                List.of(),
+                List.of(),
+                "",
+                Map.of(),
+                List.of(),
+                Optional.of(affinitySeconds).filter(seconds -> seconds > 0),
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                ExportedMetadata.NONE,
+                TrafficSettings.DEFAULT,
+                false);
     }
 
     private static MemberService.Spec exportedAt(

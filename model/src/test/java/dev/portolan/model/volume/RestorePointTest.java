@@ -35,7 +35,11 @@ class RestorePointTest {
     @Test
     void refusesANumberForSeveralGroups() {
         var choice =
-                new RestorePoint.Choice(Optional.empty(), Optional.of(new Generation(2)), Optional.empty(), Optional.empty());
+                new RestorePoint.Choice(
+                        Optional.empty(),
+                        Optional.of(new Generation(2)),
+                        Optional.empty(),
+                        Optional.empty());
 
         assertThatThrownBy(() -> choice.resolve(groups)).hasMessageContaining("choose a time");
     }
@@ -53,7 +57,11 @@ class RestorePointTest {
     }
 
     private static RestorePoint.Choice asOf(long second, long notBefore) {
-        return new RestorePoint.Choice(Optional.of(Instant.ofEpochSecond(second)), Optional.empty(), Optional.of(Instant.ofEpochSecond(notBefore)), Optional.empty());
+        return new RestorePoint.Choice(
+                Optional.of(Instant.ofEpochSecond(second)),
+                Optional.empty(),
+                Optional.of(Instant.ofEpochSecond(notBefore)),
+                Optional.empty());
     }
 
     private static RestorePoint point(long generation, long second) {

@@ -28,8 +28,7 @@ public record VolumeProtection(
      */
     public static Optional<VolumeProtection> of(
             ProtectedApplication.Status status, Map<String, String> substituteClasses) {
-        Optional<Condition> suspended =
-                Condition.find(status.conditions(), CsiAddons.SUSPENDED);
+        Optional<Condition> suspended = Condition.find(status.conditions(), CsiAddons.SUSPENDED);
         return status.primary()
                 .map(primary ->
                         new VolumeProtection(

@@ -141,8 +141,7 @@ final class ServiceReports {
 
     private static MemberService importOnly(ClusterName member, ServiceRef ref, List<String> ips) {
         return new MemberService(
-                ref.namespace(),
-                MemberService.Spec.empty(ref.name(), member).withImportIps(ips));
+                ref.namespace(), MemberService.Spec.empty(ref.name(), member).withImportIps(ips));
     }
 
     private static Map<ServiceRef, Document> localExports(MemberSnapshot snapshot) {

@@ -98,7 +98,8 @@ final class ControlConditions {
                                         : Condition.find(before, Placement.KEPT_ON_DELETE),
                                 controls.awaitingStart().contains(workload)
                                         ? Optional.of(start.decide(placement, template, now))
-                                        : Condition.find(before, Placement.STARTED).filter(Condition::isTrue))
+                                        : Condition.find(before, Placement.STARTED)
+                                                .filter(Condition::isTrue))
                         .flatMap(Optional::stream)
                         .map(condition -> condition.mergeInto(before).getLast())
                         .toList();

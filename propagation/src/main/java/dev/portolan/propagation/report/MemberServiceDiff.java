@@ -52,7 +52,8 @@ final class MemberServiceDiff {
                         .map(service ->
                                 isDrained
                                         ? new MemberService(
-                                                service.namespace(), service.spec().withDrained(true))
+                                                service.namespace(),
+                                                service.spec().withDrained(true))
                                         : service)
                         .map(service -> withServingSince(before, service, now));
         if (reported.isEmpty()) {

@@ -170,8 +170,13 @@ class MemberServiceDiffTest {
     private static MemberService service(String address) {
         return new MemberService(
                 Namespace.of("shop"),
-                MemberService.Spec.empty("web", FRA).withClusterIps(List.of("10.40.0.1")).withEndpoints(address.isEmpty()
-                                ? List.of()
-                                : List.of(new ServiceEndpoint(address, Optional.empty(), true))));
+                MemberService.Spec.empty("web", FRA)
+                        .withClusterIps(List.of("10.40.0.1"))
+                        .withEndpoints(
+                                address.isEmpty()
+                                        ? List.of()
+                                        : List.of(
+                                                new ServiceEndpoint(
+                                                        address, Optional.empty(), true))));
     }
 }

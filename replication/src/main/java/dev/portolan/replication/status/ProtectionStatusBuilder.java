@@ -72,7 +72,8 @@ public final class ProtectionStatusBuilder {
         Status status = GenerationStatus.update(before, view, conditions);
         status = DivergenceStatus.update(status, view, conditions);
         return status.withConditions(conditions.toList())
-                .withPrimary(primary.or(before::primary)).withEpoch(epoch)
+                .withPrimary(primary.or(before::primary))
+                .withEpoch(epoch)
                 .withPhase(worst.phase().name(), worst.reason())
                 .withReplicas(replicas)
                 .withTarget(

@@ -219,9 +219,11 @@ class EpochLedgerTest {
                         .map(name -> new VolumeGroup.Target(new ClusterName(name), name, 7071))
                         .toList();
         return spec(Role.Primary, 1)
-                .withLease(Optional.of(
+                .withLease(
+                        Optional.of(
                                 new LeaseTerms(
-                                        new Epoch(1), version, new ClusterName("a"), targets, 4))).withRenewed(controlVote);
+                                        new Epoch(1), version, new ClusterName("a"), targets, 4)))
+                .withRenewed(controlVote);
     }
 
     @Test

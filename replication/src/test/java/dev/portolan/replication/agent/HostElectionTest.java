@@ -96,7 +96,8 @@ class HostElectionTest {
     private static VolumeGroupStatus status(
             String host, long writer, Optional<HostRequest> request) {
         return VolumeGroupStatus.EMPTY
-                .withEpochSeen(new Epoch(3)).withWritable(true)
+                .withEpochSeen(new Epoch(3))
+                .withWritable(true)
                 .withGeneration(
                         new Epoch(3),
                         new Generation(40),

@@ -413,7 +413,9 @@ public final class SimulatedAgent {
                         : Optional.of(generations.lastEntry().getValue());
         VolumeGroupStatus fencing =
                 VolumeGroupStatus.EMPTY
-                        .withEpochSeen(ledger().epochSeen()).withWritable(isWritable()).withStepDown(ledger().stepDown())
+                        .withEpochSeen(ledger().epochSeen())
+                        .withWritable(isWritable())
+                        .withStepDown(ledger().stepDown())
                         .withReceiverPort(7070)
                         .withWitnessPort(7071)
                         .withHost(VolumeGroupHost.of("", "", false, "", ledger().writer()))

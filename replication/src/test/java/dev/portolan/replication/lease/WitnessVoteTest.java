@@ -53,7 +53,9 @@ class WitnessVoteTest {
                                         List.of(),
                                         new Epoch(specEpoch))
                                 .withPrimary(Optional.of(new ClusterName(primary))),
-                        VolumeGroupStatus.EMPTY.withEpochSeen(new Epoch(epochSeen)).withWritable(false));
+                        VolumeGroupStatus.EMPTY
+                                .withEpochSeen(new Epoch(epochSeen))
+                                .withWritable(false));
         return WitnessVote.cast(Optional.of(stored), GROUP, new ClusterName("a"), new Epoch(5));
     }
 }

@@ -62,7 +62,8 @@ class FailoverFencingTest {
             VolumeGroup.Spec.of(FencingFixture.GROUP, Role.Secondary, List.of(), SECOND);
     private VolumeGroupStatus statusOfB =
             VolumeGroupStatus.EMPTY
-                    .withEpochSeen(FIRST).withWritable(false)
+                    .withEpochSeen(FIRST)
+                    .withWritable(false)
                     .withGeneration(
                             FIRST, new Generation(5), Optional.of(FencingFixture.START), true);
     private Optional<ClusterName> attested = Optional.empty();

@@ -39,7 +39,9 @@ import java.util.Set;
  */
 class ProtectionStatusBuilderTest {
     private static final ProtectedApplication.Status CONFIRMED =
-            ProtectedApplication.Status.EMPTY.withPrimary(Optional.of(new ClusterName("fra"))).withEpoch(new Epoch(1));
+            ProtectedApplication.Status.EMPTY
+                    .withPrimary(Optional.of(new ClusterName("fra")))
+                    .withEpoch(new Epoch(1));
 
     @Test
     void fencedConditionRequiresConfirmationByAnAgent() {

@@ -39,7 +39,8 @@ public final class DryRunApplier {
      * @param request the diff request, with the parameters {@code namespace} and {@code
      *     fieldManager}
      */
-    public DryRunApplier(ScratchStore store, VerbDispatcher verbs, KindLookup kinds, ApiRequest request) {
+    public DryRunApplier(
+            ScratchStore store, VerbDispatcher verbs, KindLookup kinds, ApiRequest request) {
         this.store = store;
         this.verbs = verbs;
         this.kinds = kinds;

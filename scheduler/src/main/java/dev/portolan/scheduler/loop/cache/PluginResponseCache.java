@@ -1,7 +1,7 @@
 package dev.portolan.scheduler.loop.cache;
 
-import dev.portolan.model.placement.Placement;
 import dev.portolan.model.object.ObjectFields;
+import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementPlugin;
 import dev.portolan.model.placement.PluginResponse;
 import dev.portolan.model.policy.PluginRule;

@@ -161,11 +161,17 @@ final class ReportedEndpointsTest {
 
     private void report(
             String service, boolean headless, int ports, List<ServiceEndpoint> endpoints) {
-        List<ServicePort> servicePorts = IntStream.rangeClosed(1, ports)
-                                .mapToObj(port -> new ServicePort("p" + port, "TCP", port))
-                                .toList();
+        List<ServicePort> servicePorts =
+                IntStream.rangeClosed(1, ports)
+                        .mapToObj(port -> new ServicePort("p" + port, "TCP", port))
+                        .toList();
         var spec =
-                MemberService.Spec.empty(service, FRA).withHeadless(headless).withPorts(servicePorts).withGatewayAddresses(addresses()).withEndpoints(endpoints).withTargetPorts(servicePorts);
+                MemberService.Spec.empty(service, FRA)
+                        .withHeadless(headless)
+                        .withPorts(servicePorts)
+                        .withGatewayAddresses(addresses())
+                        .withEndpoints(endpoints)
+                        .withTargetPorts(servicePorts);
         builder.put(
                 new StoredObject(
                         MemberService.key(SHOP, service, FRA),
