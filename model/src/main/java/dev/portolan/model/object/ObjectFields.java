@@ -51,11 +51,11 @@ public final class ObjectFields {
         return values;
     }
 
-    /** Decodes an object, or returns empty if the reader throws a {@link DocumentException}. */
+    /** Decodes an object, or returns empty if it is malformed. Its own controller reports that. */
     public static <T> Optional<T> tryRead(Document object, Function<Document, T> reader) {
         try {
             return Optional.of(reader.apply(object));
-        } catch (DocumentException e) {
+        } catch (DocumentException | IllegalArgumentException e) {
             return Optional.empty();
         }
     }

@@ -1,8 +1,8 @@
 package dev.portolan.propagation.report;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
@@ -84,11 +84,7 @@ final class MemberServiceDiff {
      * it.
      */
     static Optional<MemberService> read(StoredObject object) {
-        try {
-            return Optional.of(MemberService.read(object.content()));
-        } catch (DocumentException | IllegalArgumentException e) {
-            return Optional.empty(); // The index of the desired state has logged the error.
-        }
+        return ObjectFields.tryRead(object.content(), MemberService::read);
     }
 
     /** Finds the service and the member that {@link MemberService#key} has joined. */

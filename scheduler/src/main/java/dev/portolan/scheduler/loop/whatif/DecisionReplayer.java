@@ -1,5 +1,6 @@
 package dev.portolan.scheduler.loop.whatif;
 
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.PlacementExplainer;
@@ -111,9 +112,10 @@ public final class DecisionReplayer implements PlacementExplainer {
                     && !key.equals(except)) {
                 Optional<Placement.Spec> before =
                         event.previous()
-                                .flatMap(object -> LenientReader.read(object, Placement::read))
+                                .flatMap(object ->
+                                        ObjectFields.tryRead(object.content(), Placement::read))
                                 .map(Placement::spec);
-                LenientReader.read(event.object(), Placement::read)
+                ObjectFields.tryRead(event.object().content(), Placement::read)
                         .filter(other -> !before.equals(Optional.of(other.spec())))
                         .ifPresent(decisions::add);
             }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.Taint;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.StoreState;
@@ -112,7 +113,7 @@ public final class SimulatedWhatIf implements WhatIf {
     private static SortedMap<WorkloadRef, Placement> placements(StoreState state) {
         TreeMap<WorkloadRef, Placement> placements = new TreeMap<>();
         for (StoredObject object : state.list(ResourceType.PLACEMENTS, Namespace.NONE)) {
-            LenientReader.read(object, Placement::read)
+            ObjectFields.tryRead(object.content(), Placement::read)
                     .ifPresent(placement -> placements.put(placement.workload(), placement));
         }
         return placements;
@@ -198,7 +199,7 @@ public final class SimulatedWhatIf implements WhatIf {
                                         .set("conditions", Json.array(conditions))));
         for (StoredObject object :
                 state.list(ResourceType.PROTECTED_APPLICATIONS, Namespace.NONE)) {
-            LenientReader.read(object, ProtectedApplication::read)
+            ObjectFields.tryRead(object.content(), ProtectedApplication::read)
                     .map(ProtectedApplication::status)
                     .filter(status -> status.primary().equals(Optional.of(cluster)))
                     .flatMap(status -> freshestCopy(status, cluster, state))

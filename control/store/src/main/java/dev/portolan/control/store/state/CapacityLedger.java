@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberNodes;
 import dev.portolan.model.collection.PersistentSortedMap;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlanCommitter.CapacityShortage;
 import dev.portolan.model.placement.PlanCommitter.QuotaViolation;
@@ -226,14 +227,8 @@ record CapacityLedger(
     }
 
     private static Optional<MemberCluster> readMember(StoredObject object) {
-        try {
-            MemberCluster member = MemberCluster.read(object.content());
-            return member.name().value().equals(object.key().name())
-                    ? Optional.of(member)
-                    : Optional.empty();
-        } catch (DocumentException | IllegalArgumentException e) {
-            return Optional.empty();
-        }
+        return ObjectFields.tryRead(object.content(), MemberCluster::read)
+                .filter(member -> member.name().value().equals(object.key().name()));
     }
 
     private static PlacementUsage readUsage(StoredObject object) {

@@ -3,11 +3,11 @@ package dev.portolan.control.store.state;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.collection.PersistentSortedMap;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.PlanCommitter.QuotaViolation;
 import dev.portolan.model.policy.PlacementQuota;
 import dev.portolan.model.policy.QuotaLimit;
 import dev.portolan.model.quantity.ResourceVector;
-import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -52,7 +52,8 @@ record QuotaLedger(
     QuotaLedger with(ResourceKey quota, @Nullable StoredObject after) {
         return new QuotaLedger(
                 Optional.ofNullable(after)
-                        .flatMap(QuotaLedger::tryParse)
+                        .flatMap(stored ->
+                                ObjectFields.tryRead(stored.content(), PlacementQuota::read))
                         .map(parsed -> quotas.put(quota, parsed))
                         .orElseGet(() -> quotas.remove(quota)),
                 reserved);
@@ -126,13 +127,5 @@ record QuotaLedger(
             }
         }
         return excesses;
-    }
-
-    private static Optional<PlacementQuota> tryParse(StoredObject object) {
-        try {
-            return Optional.of(PlacementQuota.read(object.content()));
-        } catch (DocumentException | IllegalArgumentException e) {
-            return Optional.empty();
-        }
     }
 }
