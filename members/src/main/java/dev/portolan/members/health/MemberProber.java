@@ -123,12 +123,21 @@ public final class MemberProber implements AutoCloseable {
         if (earlyNanos > 0) {
             return Duration.ofNanos(earlyNanos);
         }
+        long cachedBytes = observer.cachedBytes();
         Optional<ProbeFailure> apiFailure = probeApiServer();
         // An interrupt, new credentials and a busy store are no failures of the member.
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
         if (connection.isClosed() || (apiFailure.isEmpty() && awaitsClaim)) {
+            return MIN_INTERVAL;
+        }
+        // A new leader lists all members at once, and a probe can time out behind those lists.
+        if (apiFailure
+                        .filter(failure -> failure.reason() == ProbeFailure.Reason.Unreachable)
+                        .isPresent()
+                && !observer.isCurrent()
+                && observer.cachedBytes() > cachedBytes) {
             return MIN_INTERVAL;
         }
         MemberHealth result = judge(apiFailure).withAgent(heartbeats.health());

@@ -26,6 +26,9 @@ public interface ProbedMember {
     /** Returns true if the last observation is from the running watches. */
     boolean isCurrent();
 
+    /** Returns the size of the caches of the running watches. */
+    long cachedBytes();
+
     /**
      * Returns the reason why the member is unusable even though its API server responds, if any.
      */

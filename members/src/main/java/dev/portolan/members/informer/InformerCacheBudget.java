@@ -82,7 +82,7 @@ public final class InformerCacheBudget {
         return Admission.ACCEPTED;
     }
 
-    synchronized long usedBytes() {
+    public synchronized long usedBytes() {
         return usedBytes;
     }
 

@@ -202,6 +202,11 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
     }
 
     @Override
+    public long cachedBytes() {
+        return watches.budget().usedBytes();
+    }
+
+    @Override
     public void onHealth(MemberHealth health) {
         statusCache.update(connection.member(), view -> view.withHealth(health));
     }

@@ -8,12 +8,16 @@ import com.sun.net.httpserver.HttpServer;
 
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
+import dev.portolan.members.agent.AgentReport;
 import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.MemberCredentials;
+import dev.portolan.members.connect.ProbeFailure;
 import dev.portolan.members.health.AgentHealth;
 import dev.portolan.members.health.MemberHealth;
 import dev.portolan.members.health.MemberProber;
+import dev.portolan.members.health.ProbedMember;
+import dev.portolan.members.informer.FleetCacheUsage;
 import dev.portolan.model.cluster.ClusterName;
 
 import org.junit.jupiter.api.Tag;
@@ -27,6 +31,8 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -128,6 +134,74 @@ class MemberProberIT {
                                 },
                         "Forbidden");
         assertThat(health.message()).contains("list pods: not you");
+    }
+
+    @Test
+    void aMemberIsNotUnreachableWhileItsFirstListsArrive() throws Exception {
+        var credentials =
+                new MemberCredentials(Optional.empty(), Optional.of("token"), Optional.empty());
+        var member = new ListingMember();
+        try (var clients = new MemberClientFactory(TIMEOUT);
+                var connection =
+                        new MemberConnection(
+                                FRA, clients.open("http://127.0.0.1:1", credentials), TIMEOUT);
+                var prober =
+                        new MemberProber(
+                                connection,
+                                new FleetCacheUsage(),
+                                member,
+                                (name, _) -> Optional.of(name),
+                                MembersOptions.DEMO,
+                                InstantSource.system(),
+                                Optional::empty,
+                                (_, _, _) -> {},
+                                () -> {})) {
+            var _ = prober.probeIfDue();
+            assertThat(member.reasons).isEmpty();
+
+            member.growthBytes = 0;
+            var _ = prober.probeIfDue();
+            assertThat(member.reasons).containsExactly("Unreachable");
+        }
+    }
+
+    private static final class ListingMember implements ProbedMember {
+        final List<String> reasons = new ArrayList<>();
+        long growthBytes = 1;
+        private long bytes;
+
+        @Override
+        public long cachedBytes() {
+            bytes += growthBytes;
+            return bytes;
+        }
+
+        @Override
+        public void onHealth(MemberHealth health) {
+            reasons.add(health.reason());
+        }
+
+        @Override
+        public boolean isCurrent() {
+            return false;
+        }
+
+        @Override
+        public Optional<ProbeFailure> failure() {
+            return Optional.empty();
+        }
+
+        @Override
+        public void discover() {}
+
+        @Override
+        public void connect() {}
+
+        @Override
+        public void disconnect() {}
+
+        @Override
+        public void onAgentReport(AgentReport report) {}
     }
 
     private static Reply emptyCluster(String path) {
