@@ -10,6 +10,7 @@ import dev.portolan.scheduler.fleet.SchedulingContext;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntUnaryOperator;
 
 /**
  * Divides replicas that are pinned by their volumes. Assigned replicas stay, stopped replicas
@@ -53,9 +54,7 @@ final class StatefulDivision {
         int unreachable = 0;
         for (int c = 0; c < shares.length; c++) {
             result.add(c, shares[c]);
-            if (!context.fleet().isReady(c) && !ranking.filterResults().get(c).keepsReplicas()) {
-                unreachable += shares[c];
-            }
+            unreachable += isLost(c) ? shares[c] : 0;
         }
         result.addBlockedByQuota(preferred.blockedByQuota());
         result.setUnplaced(context.request().workload().replicas() - placed() + unreachable);
@@ -79,13 +78,23 @@ final class StatefulDivision {
         }
     }
 
+    /** The replicas on lost clusters go first, because they serve nobody. */
     private void scaleDownTo(int replicas) {
+        removeDownTo(replicas, c -> isLost(c) ? 0 : shares[c]);
+        removeDownTo(replicas, preferred::share);
+    }
+
+    private void removeDownTo(int replicas, IntUnaryOperator floor) {
         int excess = placed() - replicas;
         for (int c = 0; c < shares.length && excess > 0; c++) {
-            int removed = Math.clamp((long) shares[c] - preferred.share(c), 0, excess);
+            int removed = Math.clamp((long) shares[c] - floor.applyAsInt(c), 0, excess);
             shares[c] -= removed;
             excess -= removed;
         }
+    }
+
+    private boolean isLost(int c) {
+        return !context.fleet().isReady(c) && !ranking.filterResults().get(c).keepsReplicas();
     }
 
     private void resumeUpTo(int replicas) {
