@@ -41,6 +41,8 @@ final class TopologySpreader {
     /** The cost of grouping one cluster on one level, in the unit of {@link #TRIAL_BUDGET}. */
     private static final int GROUPING_COST = 64;
 
+    private static final int MAX_BOUND_ROUNDS = 4;
+
     /** Receives the replicas that a division gives to each cluster. */
     private interface ShareSink {
         void add(int cluster, int replicas);
@@ -192,8 +194,7 @@ final class TopologySpreader {
                         : Arrays.stream(chosen)
                                 .map(i -> topology.maxTotal(level + 1, groups.get(i), floors))
                                 .toArray();
-        raiseToMinimums(shares, slots, Arrays.stream(minReplicas), replicas);
-        ShareBounds.limitSkew(shares, slots, rule.maxSkew());
+        meetMinimumsAndSkew(rule, shares, slots, minReplicas, replicas);
         if (minimum > 1) {
             Arrays.setAll(
                     minReplicas,
@@ -276,9 +277,9 @@ final class TopologySpreader {
         int[] chosen = chooser.choose(rule, replicas, allSlots);
         List<DivisionSlot> slots = Arrays.stream(chosen).mapToObj(allSlots::get).toList();
         int[] shares = divideOverSlots(rule, replicas, slots);
-        ShareBounds.limitSkew(shares, slots, rule.maxSkew());
-        raiseToMinimums(
-                shares, slots, Arrays.stream(chosen).map(i -> floors[clusters[i]]), replicas);
+        int[] minReplicas = Arrays.stream(chosen).map(i -> floors[clusters[i]]).toArray();
+        meetMinimumsAndSkew(rule, shares, slots, minReplicas, replicas);
+        raiseToMinimums(shares, slots, minReplicas, replicas);
         for (int i = 0; i < chosen.length; i++) {
             allocation.add(clusters[chosen[i]], shares[i]);
         }
@@ -290,11 +291,29 @@ final class TopologySpreader {
         return shares;
     }
 
+    /** Alternates between the two bounds, because each can undo part of the other. */
+    private void meetMinimumsAndSkew(
+            SpreadRule rule, int[] shares, List<DivisionSlot> slots, int[] minimums, int replicas) {
+        int[] before = {};
+        for (int round = 0; round < MAX_BOUND_ROUNDS && !Arrays.equals(before, shares); round++) {
+            before = shares.clone();
+            raiseToMinimums(shares, slots, minimums, replicas);
+            ShareBounds.limitSkew(shares, slots, rule.maxSkew());
+        }
+    }
+
+    /** Unless the policy prescribes the shares, new replicas are taken before running ones. */
     private void raiseToMinimums(
-            int[] shares, List<DivisionSlot> slots, IntStream floors, int replicas) {
+            int[] shares, List<DivisionSlot> slots, int[] minimums, int replicas) {
         if (!replicaRule.limits().isEmpty()) {
+            int[] kept = new int[shares.length];
+            Arrays.setAll(
+                    kept, i -> Math.max(minimums[i], Math.min(shares[i], slots.get(i).current())));
+            boolean keeps =
+                    !replicaRule.division().fixesShares()
+                            && Arrays.stream(kept).asLongStream().sum() <= replicas;
             int unassigned = replicas - Arrays.stream(shares).sum();
-            ShareBounds.raiseToFloors(shares, slots, floors.toArray(), unassigned);
+            ShareBounds.raiseToFloors(shares, slots, keeps ? kept : minimums, unassigned);
         }
     }
 

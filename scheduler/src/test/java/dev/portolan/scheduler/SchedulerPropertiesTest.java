@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.util.Arrays;
@@ -105,6 +106,13 @@ final class SchedulerPropertiesTest {
     void invariantsHoldForRandomScenarios() {
         SchedulerInvariants invariants = new SchedulerInvariants(Scheduler.standard());
         Seeds.of(MIN_SEEDS, TIME_BUDGET).forEach(invariants::check);
+    }
+
+    /** Rare scenarios: minimums beside a skew or Pack, and a scale-down beside a lost cluster. */
+    @ParameterizedTest
+    @ValueSource(longs = {41905, 71334, 78934, 96637, 105006, 147853})
+    void invariantsHoldForRareScenarios(long seed) {
+        new SchedulerInvariants(Scheduler.standard()).check(seed);
     }
 
     @ParameterizedTest

@@ -60,8 +60,8 @@ public final class ShareBounds {
 
     /**
      * Raises slots to their minimums. Slots that currently meet their minimum come first, then
-     * slots in use, then the rest by rank. The replicas come from the unassigned ones, then from
-     * the largest surplus, then from the slots last in that order.
+     * those that run the most, then the rest by rank. The replicas come from the unassigned ones,
+     * then from the largest surplus, then from the slots last in that order.
      *
      * @param floors the minimum of each slot, at most its capacity
      * @param unassigned the number of replicas that no slot has yet
@@ -77,7 +77,10 @@ public final class ShareBounds {
                         .sorted(
                                 Comparator.comparing(
                                                 (Integer i) -> slots.get(i).current() < floors[i])
-                                        .thenComparing(i -> slots.get(i).current() == 0))
+                                        .thenComparing(i ->
+                                                slots.get(i).current() < floors[i]
+                                                        ? -slots.get(i).current()
+                                                        : 0))
                         .mapToInt(i -> i)
                         .toArray();
         for (int rank = 0; rank < order.length; rank++) {
