@@ -66,7 +66,7 @@ class HelmChartsIT {
         for (String member : List.of("beta", "gamma")) {
             if (lab.control().run("get", "memberclusters", "-o=name").contains(member)) {
                 borrowedMembers.add(member);
-                lab.asMemberAdmin("unjoin", member, "--force").success();
+                lab.asMemberAdmin("unjoin", member, "--force", "--destroy-copies").success();
             }
         }
     }

@@ -130,7 +130,7 @@ class KubeFedIT {
     /** Replaces a member by a KubeFedCluster with an administrator's token, and no agent. */
     private void joinAsKubeFedDoes(String member, String name) {
         String endpoint = federation.control().field("membercluster/" + member, "{.spec.endpoint}");
-        federation.asMemberAdmin("unjoin", member, "--force").success();
+        federation.asMemberAdmin("unjoin", member, "--force", "--destroy-copies").success();
         LabKubectl cluster = federation.member(member).in(SYSTEM);
         cluster.run("create", "namespace", SYSTEM);
         cluster.run("create", "serviceaccount", name);

@@ -36,7 +36,7 @@ class PullModeIT {
         try (var web = WebExample.deploy(federation, "rejoin")) {
             web.awaitReplicasOn("alpha", "beta", "gamma");
 
-            federation.asMemberAdmin("unjoin", "beta").success();
+            federation.asMemberAdmin("unjoin", "beta", "--destroy-copies").success();
 
             assertThat(beta.attempt("get", "clusterproperties", "-o", "name").out()).isEmpty();
 
