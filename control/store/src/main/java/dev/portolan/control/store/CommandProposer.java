@@ -18,7 +18,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Proposes commands to the log and waits until the local state machine has applied them.
@@ -34,7 +33,7 @@ public final class CommandProposer {
     private final StateMachineReplica replica;
     private final String label;
     private final Duration timeout;
-    private final ReentrantLock sessionLock = new ReentrantLock();
+    private final Object sessionLock = new Object();
     // Written under sessionLock.
     private volatile @Nullable Session session;
 
@@ -103,16 +102,13 @@ public final class CommandProposer {
         if (existing != null) {
             return existing;
         }
-        sessionLock.lock();
-        try {
+        synchronized (sessionLock) {
             Session opened = session;
             if (opened == null) {
                 opened = openSession(deadlineNanos);
                 session = opened;
             }
             return opened;
-        } finally {
-            sessionLock.unlock();
         }
     }
 
@@ -145,13 +141,10 @@ public final class CommandProposer {
         if (replica.state().hasSession(expired.name())) {
             return;
         }
-        sessionLock.lock();
-        try {
+        synchronized (sessionLock) {
             if (expired.equals(session)) {
                 session = null;
             }
-        } finally {
-            sessionLock.unlock();
         }
     }
 

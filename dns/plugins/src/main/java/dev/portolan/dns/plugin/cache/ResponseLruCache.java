@@ -6,7 +6,6 @@ import dev.portolan.dns.wire.Query;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.ReentrantLock;
 
 /** A sharded LRU map of responses, bounded by entry count and by memory. Thread-safe. */
 final class ResponseLruCache {
@@ -95,7 +94,6 @@ final class ResponseLruCache {
      * allocates nothing.
      */
     private static final class Shard {
-        private final ReentrantLock lock = new ReentrantLock();
         private final Map<Key, Optional<ResponseCacheEntry>> entries =
                 new LinkedHashMap<>(16, 0.75f, true);
         private final int capacity;
@@ -105,47 +103,28 @@ final class ResponseLruCache {
             this.capacity = capacity;
         }
 
-        Optional<ResponseCacheEntry> get(Key key) {
-            lock.lock();
-            try {
-                return entries.getOrDefault(key, Optional.empty());
-            } finally {
-                lock.unlock();
-            }
+        synchronized Optional<ResponseCacheEntry> get(Key key) {
+            return entries.getOrDefault(key, Optional.empty());
         }
 
-        boolean put(Key key, ResponseCacheEntry entry) {
-            lock.lock();
-            try {
-                removeLocked(key);
-                long bytes = entry.retainedBytes();
-                long maxBytes = Math.min(capacity * MEAN_ENTRY_BYTES, MAX_SHARD_BYTES);
-                if (bytes > maxBytes) {
-                    return false;
-                }
-                boolean evicted = false;
-                while (entries.size() >= capacity || retainedBytes + bytes > maxBytes) {
-                    removeLocked(entries.keySet().iterator().next());
-                    evicted = true;
-                }
-                entries.put(key, Optional.of(entry));
-                retainedBytes += bytes;
-                return evicted;
-            } finally {
-                lock.unlock();
+        synchronized boolean put(Key key, ResponseCacheEntry entry) {
+            remove(key);
+            long bytes = entry.retainedBytes();
+            long maxBytes = Math.min(capacity * MEAN_ENTRY_BYTES, MAX_SHARD_BYTES);
+            if (bytes > maxBytes) {
+                return false;
             }
+            boolean evicted = false;
+            while (entries.size() >= capacity || retainedBytes + bytes > maxBytes) {
+                remove(entries.keySet().iterator().next());
+                evicted = true;
+            }
+            entries.put(key, Optional.of(entry));
+            retainedBytes += bytes;
+            return evicted;
         }
 
-        void remove(Key key) {
-            lock.lock();
-            try {
-                removeLocked(key);
-            } finally {
-                lock.unlock();
-            }
-        }
-
-        private void removeLocked(Key key) {
+        synchronized void remove(Key key) {
             retainedBytes -=
                     entries.getOrDefault(key, Optional.empty())
                             .map(ResponseCacheEntry::retainedBytes)
@@ -153,13 +132,8 @@ final class ResponseLruCache {
             entries.remove(key);
         }
 
-        int size() {
-            lock.lock();
-            try {
-                return entries.size();
-            } finally {
-                lock.unlock();
-            }
+        synchronized int size() {
+            return entries.size();
         }
     }
 }
