@@ -29,13 +29,11 @@ final class KubeFedDivision {
         this.preferences = new ClusterPreferences(context.fleet(), rule);
     }
 
-    /** Adds as many of the replicas as fit on the group's unused clusters to the allocation. */
+    /** Adds as many of the replicas as fit on the group's clusters to the allocation. */
     void divide(int replicas, BitSet group, ReplicaAllocation allocation) {
         int[] clusters =
-                group.stream()
-                        .filter(c -> !allocation.isChosen(c))
-                        .filter(c -> preferences.isListed(c) && takesPart(c))
-                        .toArray();
+                group.stream().filter(c -> preferences.isListed(c) && takesPart(c)).toArray();
+
         WorkloadRef workload = context.request().workload().ref();
         int[] shares =
                 KubeFedPlanner.plan(

@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
  * <p>Clusters are identified by their index in name order. One instance serves one decision.
  */
 final class ReplicaAllocator {
-    /** Adds as many replicas as fit on a cluster group's unused clusters to an allocation. */
+    /** Adds as many replicas as fit on a cluster group's clusters to an allocation. */
     private interface GroupDivision {
         void divide(int replicas, BitSet group, ReplicaAllocation allocation);
     }
@@ -156,14 +156,18 @@ final class ReplicaAllocator {
         }
     }
 
-    /** Fills the cluster groups in order. */
+    /** Fills the cluster groups in order. A cluster belongs to the first that includes it. */
     private void divide() {
         GroupDivision division =
                 rule.division() == ReplicaRule.Division.KubeFed
                         ? new KubeFedDivision(ranking)::divide
                         : spreading(newSpreader());
+        var earlier = new BitSet();
         for (BitSet group : clusterGroups()) {
-            division.divide(admittedReplicas() - allocation.placed(), group, allocation);
+            var own = (BitSet) group.clone();
+            own.andNot(earlier);
+            earlier.or(group);
+            division.divide(admittedReplicas() - allocation.placed(), own, allocation);
             if (isIndivisible() && !allocation.isEmpty()) {
                 break;
             }
@@ -173,12 +177,7 @@ final class ReplicaAllocator {
 
     private GroupDivision spreading(TopologySpreader spreader) {
         return (count, group, result) ->
-                spreader.divide(
-                        count,
-                        Arrays.stream(ranked)
-                                .filter(c -> group.get(c) && !result.isChosen(c))
-                                .toArray(),
-                        result);
+                spreader.divide(count, Arrays.stream(ranked).filter(group::get).toArray(), result);
     }
 
     /** Returns the policy's cluster groups in fill order, or one group of all clusters. */

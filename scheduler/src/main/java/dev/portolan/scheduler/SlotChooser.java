@@ -6,6 +6,7 @@ import dev.portolan.scheduler.divide.BestSubset;
 import dev.portolan.scheduler.divide.DivisionSlot;
 import dev.portolan.scheduler.divide.DivisionStrategy;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -26,7 +27,13 @@ record SlotChooser(ReplicaRule replicaRule, DivisionStrategy division) {
         List<DivisionSlot> existing = slots.stream().map(DivisionSlot::withoutGrowth).toList();
         int[] chosen = chooseByCaps(rule, replicas, existing);
         if (suffices(chosen, rule, replicas, existing) && includesAllInUse(chosen, slots)) {
-            return chosen;
+            // Prescribed shares make the chosen slots grow, which the next decision would see.
+            List<DivisionSlot> grown = new ArrayList<>(existing);
+            Arrays.stream(chosen).forEach(i -> grown.set(i, slots.get(i)));
+            boolean isFirst = slots.stream().allMatch(slot -> slot.current() == 0);
+            return isFirst && replicaRule.division().fixesShares()
+                    ? chooseByCaps(rule, replicas, grown)
+                    : chosen;
         }
         List<DivisionSlot> growingInPlace =
                 slots.stream()

@@ -108,9 +108,16 @@ final class SchedulerPropertiesTest {
         Seeds.of(MIN_SEEDS, TIME_BUDGET).forEach(invariants::check);
     }
 
-    /** Rare scenarios: minimums beside a skew or Pack, and a scale-down beside a lost cluster. */
+    /**
+     * Rare scenarios: minimums beside a skew or Pack, overlapping groups, lost and growing
+     * clusters.
+     */
     @ParameterizedTest
-    @ValueSource(longs = {41905, 71334, 78934, 96637, 105006, 147853})
+    @ValueSource(
+            longs = {
+                41905, 71334, 78934, 96637, 105006, 147853, 231624, 237798, 282565, 319053, 375425,
+                384693, 415436, 436011, 438224, 471728, 540022, 548403, 557885
+            })
     void invariantsHoldForRareScenarios(long seed) {
         new SchedulerInvariants(Scheduler.standard()).check(seed);
     }

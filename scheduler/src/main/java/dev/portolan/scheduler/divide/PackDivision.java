@@ -15,12 +15,10 @@ public final class PackDivision implements DivisionStrategy {
     public int[] divide(int replicas, List<DivisionSlot> slots) {
         int[] shares = new int[slots.size()];
         int remaining = replicas;
-        int leadingInUse = countLeadingInUse(slots);
+        int leadingInUse = Math.max(countLeadingInUse(slots), countSettled(replicas, slots));
         int[] retained = new int[leadingInUse];
         Arrays.setAll(retained, i -> slots.get(i).retainable());
-        for (int i :
-                BestSubset.choose(
-                        retained, BestSubset.minClustersFor(retained, remaining), remaining)) {
+        for (int i : fewestFor(remaining, retained)) {
             shares[i] = Math.min(remaining, retained[i]);
             remaining -= shares[i];
         }
@@ -31,8 +29,7 @@ public final class PackDivision implements DivisionStrategy {
         }
         List<DivisionSlot> others = slots.subList(leadingInUse, slots.size());
         int[] caps = others.stream().mapToInt(DivisionSlot::cap).toArray();
-        for (int chosen :
-                BestSubset.choose(caps, BestSubset.minClustersFor(caps, remaining), remaining)) {
+        for (int chosen : fewestFor(remaining, caps)) {
             int share = Math.min(remaining, caps[chosen]);
             shares[leadingInUse + chosen] = share;
             remaining -= share;
@@ -46,5 +43,21 @@ public final class PackDivision implements DivisionStrategy {
             count++;
         }
         return count;
+    }
+
+    /**
+     * Returns the number of leading slots that include those of a first placement, if these are all
+     * in use and the leading slots run enough. Otherwise returns 0.
+     */
+    private static int countSettled(int replicas, List<DivisionSlot> slots) {
+        int[] best = fewestFor(replicas, slots.stream().mapToInt(DivisionSlot::cap).toArray());
+        int count = Arrays.stream(best).max().orElse(-1) + 1;
+        long running = slots.stream().limit(count).mapToLong(DivisionSlot::retainable).sum();
+        boolean inUse = Arrays.stream(best).allMatch(i -> slots.get(i).current() > 0);
+        return inUse && running >= replicas ? count : 0;
+    }
+
+    private static int[] fewestFor(int replicas, int[] caps) {
+        return BestSubset.choose(caps, BestSubset.minClustersFor(caps, replicas), replicas);
     }
 }
