@@ -77,7 +77,7 @@ public final class ShareBounds {
                         .sorted(
                                 Comparator.comparing(
                                                 (Integer i) -> slots.get(i).current() < floors[i])
-                                        .thenComparing(i ->
+                                        .thenComparingInt(i ->
                                                 slots.get(i).current() < floors[i]
                                                         ? -slots.get(i).current()
                                                         : 0))
