@@ -3,6 +3,8 @@ package dev.portolan.api.validation;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.model.workload.DuplicateEntries;
+
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -15,15 +17,26 @@ import java.util.stream.Stream;
 final class PodChecks {
     static final Map<String, Rule> BY_NAME =
             Map.of(
-                    "podUpdate", PodChecks::podUpdate,
-                    "containerNames", PodChecks::containerNames,
-                    "volumeReferences", PodChecks::volumeReferences,
-                    "hostPorts", PodChecks::hostPorts,
-                    "initContainers", PodChecks::initContainers,
-                    "hostNamespaces", PodChecks::hostNamespaces,
-                    "operatingSystem", PodChecks::operatingSystem,
-                    "sleepAction", PodChecks::sleepAction,
-                    "podWarnings", PodWarnings::check);
+                    "podUpdate",
+                    PodChecks::podUpdate,
+                    "containerNames",
+                    PodChecks::containerNames,
+                    "volumeReferences",
+                    PodChecks::volumeReferences,
+                    "hostPorts",
+                    PodChecks::hostPorts,
+                    "repeatedPorts",
+                    PodChecks::repeatedPorts,
+                    "initContainers",
+                    PodChecks::initContainers,
+                    "hostNamespaces",
+                    PodChecks::hostNamespaces,
+                    "operatingSystem",
+                    PodChecks::operatingSystem,
+                    "sleepAction",
+                    PodChecks::sleepAction,
+                    "podWarnings",
+                    PodWarnings::check);
 
     private static final List<String> WINDOWS_SETTINGS = List.of("windowsOptions");
     private static final List<String> LINUX_POD_SETTINGS =
@@ -236,5 +249,22 @@ final class PodChecks {
         long gracePeriod =
                 container.parent().parent().get("terminationGracePeriodSeconds").number();
         ValueRules.between(sleep.get("seconds").at(sleep), 0, gracePeriod);
+    }
+
+    /** Refuses what Kubernetes accepts with a warning, but no member would take from Portolan. */
+    private static void repeatedPorts(Field spec) {
+        for (String list : List.of("initContainers", "containers")) {
+            for (Field container : spec.get(list).items()) {
+                Field ports = container.get("ports");
+                for (String port : DuplicateEntries.unresolvablePorts(ports.value())) {
+                    ports.forbidden(
+                            "port "
+                                    + port
+                                    + " has too many names or host ports for the server-side apply"
+                                    + " by which members receive it; keep at most two entries for a"
+                                    + " TCP port, and one for any other");
+                }
+            }
+        }
     }
 }

@@ -68,20 +68,6 @@ final class PodWarnings {
             fractionalBytes(container.get("resources.requests"));
             container.get("ports").items().forEach(port -> port(port, ports));
         }
-        if (containers.stream().anyMatch(PodWarnings::hasRepetition)) {
-            for (String entry : DuplicateEntries.removeRedundant(spec.value().deepCopy())) {
-                spec.warn(
-                        "a container defines "
-                                + entry
-                                + " twice, and uses both definitions; member clusters will refuse"
-                                + " this, because they receive it by server-side apply");
-            }
-        }
-    }
-
-    private static boolean hasRepetition(Field container) {
-        return !ValueRules.repeated(container.get("env"), "name").isEmpty()
-                || !ValueRules.repeated(container.get("ports"), "containerPort").isEmpty();
     }
 
     private static void volume(Field volume) {

@@ -5,7 +5,7 @@ v1.PodTemplateSpec:
   $: templateMetadata
   spec.ephemeralContainers: forbidden
 v1.PodSpec:
-  $: containerNames volumeReferences hostPorts initContainers hostNamespaces operatingSystem podWarnings
+  $: containerNames volumeReferences hostPorts repeatedPorts initContainers hostNamespaces operatingSystem podWarnings
   containers: required
   volumes: unique(name)
   restartPolicy: enum(Always,OnFailure,Never)

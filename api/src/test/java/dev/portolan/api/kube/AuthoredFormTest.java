@@ -201,6 +201,19 @@ class AuthoredFormTest {
         assertThat(response.json().items("details", "causes")).hasSize(100);
     }
 
+    @Test
+    void refusesRepeatedPortsThatNoMemberWouldTake() {
+        String ports =
+                """
+                [{"containerPort": 53, "protocol": "UDP", "name": "a"}, {"containerPort": 53, "protocol": "UDP", "name": "b"}]
+                """;
+
+        var response = jsonPatch(WEB, "add", "/spec/template/spec/containers/0/ports", ports);
+
+        assertThat(response.json().text("message"))
+                .contains("containers[0].ports: Forbidden: port 53/UDP");
+    }
+
     private InProcessApiClient.Response apply(String path, String yaml) {
         return api.call(
                 "PATCH", path + "?fieldManager=owner", "application/apply-patch+yaml", yaml);

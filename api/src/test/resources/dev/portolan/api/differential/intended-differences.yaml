@@ -41,9 +41,6 @@ differences:
   - name: Repeated owner references
     request: ConfigMap (create|patch) /metadata/ownerReferences duplicate
     difference: '(field /metadata/ownerReferences:|warning only in Kubernetes: \.metadata\.ownerReferences contains duplicate entries).*'
-  - name: Repeated ports and variables
-    request: StatefulSet (create|patch) .*/containerPort other
-    difference: 'warning only in Portolan: .* twice, and uses both definitions; .*'
   - name: Warnings
     request: ReplicationController patch .*
     difference: 'warning only in Portolan: .*(fractional byte value|hides previous definition|duplicate port definition).*'

@@ -9,7 +9,6 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.DuplicateEntries;
 import dev.portolan.model.workload.PlaceholderClusterIp;
-import dev.portolan.model.workload.PodTemplatePaths;
 import dev.portolan.model.workload.RolloutHistory;
 
 import java.nio.charset.StandardCharsets;
@@ -75,9 +74,7 @@ public final class TemplateSanitizer {
                 removeAll(metadata, "annotations", PropagationAnnotations.ALL);
                 removeAll(metadata, "annotations", Set.of(ManagedMetadata.KEEP_FOR));
             }
-            PodTemplatePaths.of(template)
-                    .ifPresent(
-                            path -> DuplicateEntries.removeRedundant(root.at(path).path("spec")));
+            DuplicateEntries.resolve(template, root);
             if (apiVersion.startsWith(ResourceType.CLUSTER_ROLES.group() + "/")
                     && root.hasNonNull("aggregationRule")) {
                 // The member aggregates its own roles.
