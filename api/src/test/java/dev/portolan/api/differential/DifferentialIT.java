@@ -13,6 +13,7 @@ import dev.portolan.api.TestApiServer;
 import dev.portolan.api.schema.BundledYaml;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
+import dev.portolan.model.fixture.PublishedManifests;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -99,7 +100,7 @@ class DifferentialIT {
             String scope = manifest.path("kind").asText() + manifest.at("/metadata/name").asText();
             plan.add(manifest, collection(builtInKind(manifest).orElseThrow()), scope);
         }
-        List<ObjectNode> published = Manifests.published();
+        List<ObjectNode> published = PublishedManifests.all();
         for (ObjectNode manifest : published) {
             builtInKind(manifest)
                     .ifPresent(kind -> {

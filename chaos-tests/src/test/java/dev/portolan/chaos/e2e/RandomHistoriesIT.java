@@ -2,71 +2,65 @@ package dev.portolan.chaos.e2e;
 
 import com.google.common.collect.Streams;
 
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.simulation.Seeds;
 
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
-import java.util.stream.Stream;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.BiFunction;
 
 /**
- * Plays random histories of kubectl commands on {@link TwinClusters}, and compares the objects
- * after each.
+ * Plays a {@link RandomHistory} for each seed, on generated and on published manifests. {@code
+ * -Dportolan.seeds=250} plays 500 histories.
  */
 @EndToEnd
 @Tag("long")
 class RandomHistoriesIT {
-    private static final int STEPS = 10;
+    /** A history mostly waits for pods, so several run at once. */
+    @AutoClose private final ExecutorService players = Executors.newFixedThreadPool(6);
 
-    static Stream<Long> seeds() {
-        return Streams.stream(Seeds.of(3 * RandomManifests.KINDS.size(), Duration.ZERO));
+    private final LabFederation federation;
+
+    RandomHistoriesIT(LabFederation federation) {
+        this.federation = federation;
     }
 
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
-    void theMemberHasWhatOneClusterWouldHave(long seed, LabFederation federation) {
-        var manifests = new RandomManifests(new Random(seed * 7919));
-        String kind = RandomManifests.KINDS.get(Math.floorMod(seed, RandomManifests.KINDS.size()));
-        String object = kind.substring(kind.indexOf(' ') + 1) + "/web";
-        var history = new StringBuilder("seed " + seed + "\n");
-        try (var twins = TwinClusters.create(federation, kind)) {
-            twins.apply(RandomManifests.DEPENDENCIES);
-            boolean exists = false;
-            for (int step = 0; step < STEPS || !exists; step++) {
-                String command =
-                        exists
-                                ? nextCommand(manifests, kind.startsWith("apps/")).formatted(object)
-                                : "apply -f -";
-                String input = command.endsWith("-f -") ? manifests.of(kind) : "";
-                history.append("$ kubectl ").append(command).append('\n').append(input);
-                twins.run(command, input);
-                twins.awaitSame(object);
-                exists = !command.startsWith("delete");
-            }
-            if (twins.direct().get(object).has("spec", "replicas")) {
-                twins.awaitReady(object);
-            }
-        } catch (AssertionError | RuntimeException e) {
-            throw new AssertionError(history + e.getMessage(), e);
-        }
+    @TestFactory
+    List<DynamicTest> generatedManifests(@TempDir Path charts) {
+        return histories(RandomManifests.KINDS, RandomManifests::of, charts);
     }
 
-    private static String nextCommand(RandomManifests manifests, boolean hasRollouts) {
-        return hasRollouts && manifests.random().nextInt(4) == 0
-                ? manifests.pick(
-                        "scale %s --replicas=2",
-                        "set env %s B=b", "set resources %s --requests=cpu=1m")
-                : manifests.pick(
-                        "apply -f -",
-                        "apply -f -",
-                        "apply --server-side --force-conflicts -f -",
-                        "replace -f -",
-                        "replace -f -",
-                        "replace --force -f -",
-                        "delete %s --cascade="
-                                + manifests.pick("background", "foreground", "orphan"));
+    @TestFactory
+    List<DynamicTest> publishedManifests(@TempDir Path charts) throws IOException {
+        return histories(RandomManifests.published(), RandomManifests::vary, charts);
+    }
+
+    private <T> List<DynamicTest> histories(
+            List<T> subjects, BiFunction<RandomManifests, T, Document> version, Path charts) {
+        return Streams.stream(Seeds.of(36, Duration.ZERO))
+                .map(seed -> {
+                    var choices = new RandomManifests(new Random(seed * 7919));
+                    T subject = subjects.get(Math.floorMod(seed * 7919, subjects.size()));
+                    var history =
+                            new RandomHistory(
+                                    choices,
+                                    () -> version.apply(choices, subject),
+                                    charts.resolve("seed-" + seed));
+                    Future<?> played = players.submit(() -> history.play(federation));
+                    return DynamicTest.dynamicTest("seed " + seed, played::get);
+                })
+                .toList();
     }
 }

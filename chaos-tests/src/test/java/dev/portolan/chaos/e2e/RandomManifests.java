@@ -1,5 +1,15 @@
 package dev.portolan.chaos.e2e;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+
+import dev.portolan.model.fixture.ConformanceData;
+import dev.portolan.model.fixture.PublishedManifests;
+import dev.portolan.model.resource.Document;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -7,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * Random versions of an object named {@code web}. They vary the unions, and the fields on which
- * defaults depend. All their pods can run.
+ * defaults depend, and include what Kubernetes accepts with a warning. All their pods can run.
  */
 record RandomManifests(Random random) {
     static final List<String> KINDS =
@@ -18,7 +28,11 @@ record RandomManifests(Random random) {
                     "batch/v1 CronJob",
                     "v1 Service",
                     "networking.k8s.io/v1 NetworkPolicy",
-                    "policy/v1 PodDisruptionBudget");
+                    "policy/v1 PodDisruptionBudget",
+                    "networking.k8s.io/v1 Ingress",
+                    "v1 ConfigMap",
+                    "v1 Secret",
+                    "v1 ServiceAccount");
 
     /** The objects that the pods may name. */
     static final String DEPENDENCIES =
@@ -28,18 +42,96 @@ record RandomManifests(Random random) {
             ---
             {apiVersion: v1, kind: Secret, metadata: {name: v2}, stringData: {key: two}}
             ---
-            {apiVersion: v1, kind: ServiceAccount, metadata: {name: web}}
+            {apiVersion: v1, kind: ServiceAccount, metadata: {name: runner}}
             """;
 
+    private static final YAMLMapper YAML = new YAMLMapper();
     private static final String SELECTOR = "selector: {matchLabels: {app: web}}";
 
     /**
      * @param kind one of the {@link #KINDS}
      */
-    String of(String kind) {
+    Document of(String kind) {
         String[] parts = kind.split(" ", 2);
-        return "apiVersion: %s\nkind: %s\nmetadata: {name: web}\nspec: %s\n"
-                .formatted(parts[0], parts[1], spec(parts[1]));
+        String fields =
+                switch (parts[1]) {
+                    case "ConfigMap" ->
+                            pick(
+                                    "",
+                                    "data: {a: b}",
+                                    "data: {a: '', c: d}",
+                                    "binaryData: {a: Yg==}",
+                                    "data: {a: b}, immutable: true");
+                    case "Secret" ->
+                            pick(
+                                    "",
+                                    "data: {a: Yg==}",
+                                    "stringData: {a: '', c: d}",
+                                    "type: example.org/other",
+                                    "data: {a: Yg==}, immutable: true");
+                    case "ServiceAccount" ->
+                            pick(
+                                    "",
+                                    "secrets: [{name: a}, {name: a}]",
+                                    "imagePullSecrets: [{name: a}, {name: a}]",
+                                    "automountServiceAccountToken: false");
+                    default -> "spec: " + spec(parts[1]);
+                };
+        try {
+            return Document.wrap(
+                    YAML.readValue(
+                            map(
+                                    "apiVersion: " + parts[0],
+                                    "kind: " + parts[1],
+                                    "metadata: {name: web}",
+                                    fields),
+                            ObjectNode.class));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the manifests of public projects, or skips the test if that data is absent. */
+    static List<Document> published() throws IOException {
+        ConformanceData.requireShared("data/manifests");
+        return PublishedManifests.all().stream()
+                .map(Document::wrap)
+                .filter(object ->
+                        KINDS.contains(object.apiVersion() + " " + object.kind())
+                                || object.kind().equals("ReplicationController"))
+                .toList();
+    }
+
+    /**
+     * Returns a version of a published manifest whose pods need neither its images nor its disks.
+     */
+    Document vary(Document published) {
+        return published.edit(root -> {
+            root.withObject("/metadata").remove("namespace");
+            if (!(root.at("/spec/template/spec") instanceof ObjectNode pod)) {
+                return;
+            }
+            root.withObject("/spec").remove("volumeClaimTemplates");
+            pod.put("terminationGracePeriodSeconds", 0)
+                    .put("serviceAccountName", "runner")
+                    .remove(List.of("initContainers", "volumes"));
+            for (JsonNode container : pod.path("containers")) {
+                ((ObjectNode) container)
+                        .remove(
+                                List.of(
+                                        "args",
+                                        "imagePullPolicy",
+                                        "lifecycle",
+                                        "livenessProbe",
+                                        "readinessProbe",
+                                        "resources",
+                                        "volumeMounts"))
+                        .put("image", "busybox:1")
+                        .putArray("command")
+                        .add("sleep")
+                        .add(pick("9997", "9998", "9999"));
+            }
+        });
     }
 
     String pick(String... choices) {
@@ -86,7 +178,9 @@ record RandomManifests(Random random) {
                                     "",
                                     "type: NodePort",
                                     "type: LoadBalancer, externalTrafficPolicy: Local",
-                                    "clusterIP: None"),
+                                    "clusterIP: None",
+                                    "type: ExternalName, externalName: example.org",
+                                    "externalName: ignored.example.org"),
                             pick("", "sessionAffinity: ClientIP"),
                             pick(
                                     "ports: [{port: 80}]",
@@ -103,6 +197,11 @@ record RandomManifests(Random random) {
                     map(
                             SELECTOR,
                             pick("minAvailable: 1", "maxUnavailable: 1", "minAvailable: 50%"));
+            case "Ingress" ->
+                    map(
+                            pick("", "ingressClassName: web"),
+                            "defaultBackend: {service: {name: web, port: {%s}}}"
+                                    .formatted(pick("number: 80", "name: http")));
             default -> throw new IllegalArgumentException(kind);
         };
     }
@@ -119,10 +218,20 @@ record RandomManifests(Random random) {
                                                         "httpGet: {port: 80}",
                                                         "tcpSocket: {port: 80}",
                                                         "grpc: {port: 80}"))),
+                        pick(
+                                "",
+                                "",
+                                "ports: [{containerPort: 80}, {containerPort: 80}]",
+                                "ports: [{containerPort: 80, name: a}, {containerPort: 80, name:"
+                                        + " b}]",
+                                "ports: [{containerPort: 80, hostIP: 127.0.0.1}]",
+                                "resources: {requests: {memory: 1.1Mi}}"),
                         "env: [{name: A, %s}]"
                                 .formatted(
                                         pick(
                                                 "value: a",
+                                                "value: a}, {name: A, value: b",
+                                                "value: a}, {name: A, value: '$(A):b'",
                                                 "value: ''",
                                                 "valueFrom: {fieldRef: {fieldPath: metadata.name}}",
                                                 "valueFrom: {secretKeyRef: {name: v2, key:"
@@ -142,7 +251,22 @@ record RandomManifests(Random random) {
                                 + map(
                                         "terminationGracePeriodSeconds: 0",
                                         restartPolicy,
-                                        pick("", "serviceAccountName: web"),
+                                        pick(
+                                                "",
+                                                "serviceAccountName: runner",
+                                                "serviceAccount: runner"),
+                                        pick(
+                                                "",
+                                                "",
+                                                "",
+                                                "nodeSelector: {beta.kubernetes.io/os: linux}",
+                                                "imagePullSecrets: [{name: a}, {name: a}]",
+                                                "imagePullSecrets: [{}, {name: ''}]",
+                                                "hostAliases: [{ip: 10.0.0.1, hostnames: [a]}, {ip:"
+                                                        + " 10.0.0.1, hostnames: [b]}]",
+                                                "topologySpreadConstraints: [{maxSkew: 1,"
+                                                        + " topologyKey: zone, whenUnsatisfiable:"
+                                                        + " ScheduleAnyway}]"),
                                         "containers: [" + container + "]",
                                         "volumes: [" + volume + "]"));
     }

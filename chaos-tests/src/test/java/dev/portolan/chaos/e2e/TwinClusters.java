@@ -5,12 +5,13 @@ import static dev.portolan.chaos.e2e.LabFederation.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.resource.Document;
 
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -18,10 +19,6 @@ import java.util.stream.Stream;
  * places it in alpha.
  */
 record TwinClusters(TestNamespace namespace) implements AutoCloseable {
-    /** The intended differences: values that each cluster allocates. */
-    private static final List<String> LOCAL_FIELDS =
-            List.of("clusterIP", "clusterIPs", "nodePort", "healthCheckNodePort");
-
     static TwinClusters create(LabFederation federation, String... selectedKinds) {
         var twins = new TwinClusters(TestNamespace.create(federation, "twins"));
         twins.direct().run("create", "namespace", twins.namespace.name());
@@ -45,16 +42,23 @@ record TwinClusters(TestNamespace namespace) implements AutoCloseable {
 
     /** Runs a kubectl command on both sides, which must both accept it or both refuse it. */
     void run(String command, String input) {
-        CommandResult expected = attempt(direct(), command, input);
-        CommandResult actual = attempt(namespace.control(), command, input);
+        run(cluster -> cluster.attemptWithInput(input, command.split(" ")));
+    }
+
+    /** Runs a program against both sides, which must both accept it or both refuse it. */
+    void run(Function<LabKubectl, CommandResult> program) {
+        CommandResult expected = attempt(() -> program.apply(direct()));
+        CommandResult actual = attempt(() -> program.apply(namespace.control()));
         assertThat(actual.exitCode())
-                .as("%s; Kubernetes: %s; Portolan: %s", command, expected.err(), actual.err())
+                .as(
+                        "%s; Kubernetes: %s; Portolan: %s",
+                        actual.command(), expected.err(), actual.err())
                 .isEqualTo(expected.exitCode());
     }
 
     /** A replace can conflict with a change of the status. */
-    private static CommandResult attempt(LabKubectl cluster, String command, String input) {
-        return Stream.generate(() -> cluster.attemptWithInput(input, command.split(" ")))
+    private static CommandResult attempt(Supplier<CommandResult> program) {
+        return Stream.generate(program)
                 .limit(5)
                 .filter(result -> !result.err().contains("the object has been modified"))
                 .findFirst()
@@ -89,14 +93,7 @@ record TwinClusters(TestNamespace namespace) implements AutoCloseable {
 
     private static JsonNode content(LabKubectl cluster, String object) {
         String json = cluster.run("get", object, "--ignore-not-found", "-o", "json");
-        ObjectNode content =
-                Document.parse(json.isEmpty() ? "{}" : json)
-                        .mutableCopy()
-                        .remove(List.of("metadata", "status"));
-        LOCAL_FIELDS.forEach(field ->
-                content.findParents(field)
-                        .forEach(parent -> ((ObjectNode) parent).put(field, "local")));
-        return content;
+        return IntendedDifferences.content(Document.parse(json.isEmpty() ? "{}" : json));
     }
 
     @Override
