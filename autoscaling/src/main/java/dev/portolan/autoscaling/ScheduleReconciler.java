@@ -11,6 +11,7 @@ import dev.portolan.model.control.EventSink;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -41,7 +42,7 @@ record ScheduleReconciler(AutoscalingLoop.Ports ports, ScaleWriter writer, Insta
                     object,
                     "AmbiguousTarget",
                     "%s has several schedules, so none is followed: %s"
-                            .formatted(schedule.target(), String.join(", ", sameTarget)));
+                            .formatted(schedule.target(), MessageText.list(sameTarget)));
         }
         List<Occurrence> active = schedule.activeAt(now);
         if (schedule.target().isAutoscaler()) {

@@ -30,7 +30,8 @@ final class KubeFedDivisionTest {
 
         Plan plan = decide(web(50));
 
-        assertThat(plan.reason()).isEqualTo("50 replicas, divided as in KubeFed: a 30, b 20");
+        assertThat(plan.reason())
+                .isEqualTo("50 replicas, divided as in KubeFed: 30 on a and 20 on b");
         assertThat(plan.verdicts().getLast().reason()).endsWith("gives it no weight");
         policy.dividing(Division.Weighted);
         assertThat(shares(decide(web(50)))).isEqualTo(Map.of("a", 25, "b", 25));

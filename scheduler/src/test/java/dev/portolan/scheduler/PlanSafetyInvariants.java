@@ -84,7 +84,7 @@ final class PlanSafetyInvariants {
                                             && policy.tolerations().stream()
                                                     .noneMatch(t -> t.tolerates(taint)));
             if (mustEvict && decision.share(member) > 0) {
-                assertThat(decision.verdict(member).reason()).contains("fit nowhere else");
+                assertThat(decision.verdict(member).reason()).contains("for lack of another place");
             }
         }
     }

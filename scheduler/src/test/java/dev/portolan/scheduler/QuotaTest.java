@@ -53,13 +53,13 @@ final class QuotaTest {
         assertThat(plan.unplaced()).isEqualTo(2);
         assertThat(plan.reason())
                 .isEqualTo(
-                        "3 replicas, divided evenly: fra 1; 2 unplaced; quota team of namespace"
-                                + " shop: 12 of 16 cpu used by others, 9 asked for, fits 1 of 3"
-                                + " replicas");
+                        "3 replicas, divided evenly: 1 on fra; 2 replicas are unplaced; quota team"
+                            + " of namespace shop allows 16 cpu, of which other workloads use 12,"
+                            + " but 3 replicas ask for 9, so it admits only 1 replica");
         assertThat(verdict(plan, "lon").reason())
                 .startsWith(
-                        "held back by quota team of namespace shop: 12 of 16 cpu used by others, 9"
-                                + " asked for");
+                        "gets no replicas, because quota team of namespace shop allows 16 cpu, of"
+                            + " which other workloads use 12, but 3 replicas ask for 9");
     }
 
     @Test
@@ -71,13 +71,14 @@ final class QuotaTest {
             assertThat(plan.unplaced()).isOne();
             assertThat(plan.reason())
                     .isEqualTo(
-                            "fits nowhere; quota team of namespace shop: 12 of 14 cpu used by"
-                                + " others, 3 asked for, fits 0 of 1 replica; refused by quota: 2");
+                            "fits nowhere; quota team of namespace shop allows 14 cpu, of which"
+                                + " other workloads use 12, but 1 replica asks for 3, so it admits"
+                                + " none; 2 clusters are excluded by a quota");
             assertThat(verdict(plan, "fra"))
                     .returns("quota", PlacementVerdict::refusedBy)
                     .returns(
-                            "quota team of namespace shop: 12 of 14 cpu used by others, 3 asked"
-                                    + " for, fits 0 of 1 replica",
+                            "quota team of namespace shop allows 14 cpu, of which other workloads"
+                                + " use 12, but 1 replica asks for 3, so it admits none",
                             PlacementVerdict::reason);
         }
     }
@@ -91,8 +92,8 @@ final class QuotaTest {
         assertThat(plan.reason())
                 .isEqualTo(
                         "all 3 replicas are required (allOrNothing), but only 2 can be placed;"
-                            + " quota team of namespace shop: 0 of 6 cpu used by others, 9 asked"
-                            + " for, fits 2 of 3 replicas");
+                            + " quota team of namespace shop allows 6 cpu, but 3 replicas ask for"
+                            + " 9, so it admits only 2 replicas");
     }
 
     @Test
@@ -102,7 +103,7 @@ final class QuotaTest {
         assertThat(shares(plan)).isEqualTo(Map.of("fra", 2, "lon", 1));
         assertThat(plan.unplaced()).isOne();
         assertThat(plan.reason())
-                .endsWith("0 of 10 cpu used by others, 12 asked for, fits 3 of 4 replicas");
+                .endsWith("allows 10 cpu, but 4 replicas ask for 12, so it admits only 3 replicas");
 
         Plan singleCopy = decide(web(2).withQuota("7", "cpu", "0"), aPolicy("all"));
         assertThat(shares(singleCopy)).isEqualTo(Map.of("fra", 2));
@@ -117,7 +118,9 @@ final class QuotaTest {
                         .withQuota("2Gi", "requests.memory", "0");
 
         assertThat(decide(web, evenly()).reason())
-                .endsWith("0 of 2Gi memory used by others, 5Gi asked for, fits 2 of 5 replicas");
+                .endsWith(
+                        "allows 2Gi memory, but 5 replicas ask for 5Gi, so it admits only 2"
+                            + " replicas");
     }
 
     @Test
@@ -132,8 +135,8 @@ final class QuotaTest {
                 .isTrue();
         assertThat(verdict(withoutFra, "fra").reason())
                 .isEqualTo(
-                        "quota team of namespace shop: 2 of 4 cpu on fra used by others, 12 asked"
-                                + " for, fits 0 of 4 replicas");
+                        "quota team of namespace shop allows 4 cpu on fra, of which other workloads"
+                            + " use 2, but 4 replicas ask for 12, so it admits none");
     }
 
     @Test
@@ -158,7 +161,7 @@ final class QuotaTest {
                 decide(web(1).requesting(noRequests).withQuota("9", "cpu", "0"), evenly());
         assertThat(withoutRequests.clusters()).isEmpty();
         assertThat(withoutRequests.reason())
-                .contains("cpu is limited, and the pods do not say how much they request");
+                .contains("limits cpu, and the pods do not say how much they request");
 
         Plan gpuQuotaOnly =
                 decide(

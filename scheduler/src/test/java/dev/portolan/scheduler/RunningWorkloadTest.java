@@ -49,9 +49,9 @@ final class RunningWorkloadTest {
         assertThat(plan.capacityLimited()).isTrue();
         assertThat(verdict(plan, "fra").reason())
                 .isEqualTo(
-                        "keeps 2 of its 3, which fit nowhere else, although deployment/batch runs"
-                                + " on fra, which violates the anti-affinity of PlacementPolicy"
-                                + " shop/p");
+                        "keeps 2 of 3 replicas for lack of another place, although deployment/batch"
+                            + " runs on fra, which violates the anti-affinity of PlacementPolicy"
+                            + " shop/p");
     }
 
     @Test
@@ -125,8 +125,8 @@ final class RunningWorkloadTest {
         assertThat(shares(plan)).isEqualTo(Map.of("fra", 2, "lon", 1));
         assertThat(verdict(plan, "fra").reason())
                 .startsWith(
-                        "keeps 2 of its 3, which fit nowhere else, although fra has the taint"
-                                + " maintenance:NoExecute");
+                        "keeps 2 of 3 replicas for lack of another place, although fra has the"
+                            + " taint maintenance:NoExecute");
     }
 
     @Test

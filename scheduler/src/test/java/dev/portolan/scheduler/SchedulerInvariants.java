@@ -69,7 +69,8 @@ final class SchedulerInvariants {
                         List.copyOf(plan.verdicts()),
                         plan.topVerdicts(),
                         plan.refusals(),
-                        plan.reason()));
+                        plan.reason(),
+                        ""));
     }
 
     /**

@@ -100,7 +100,10 @@ final class SchedulerTest {
 
         assertThat(shares(plan)).isEqualTo(Map.of("fra", 3, "lon", 2));
         assertThat(plan.unplaced()).isEqualTo(4);
-        assertThat(plan.reason()).isEqualTo("9 replicas, divided evenly: fra 3, lon 2; 4 unplaced");
+        assertThat(plan.reason())
+                .isEqualTo(
+                        "9 replicas, divided evenly: 3 on fra and 2 on lon; 4 replicas are"
+                            + " unplaced");
     }
 
     @Test
@@ -117,10 +120,11 @@ final class SchedulerTest {
         assertThat(plan.clusters()).isEmpty();
         assertThat(plan.unplaced()).isOne();
         assertThat(verdict(plan, "fra").reason())
-                .isEqualTo("needs 4 cpu, the largest free node of fra has 2500m cpu");
+                .isEqualTo("a pod needs 4 cpu, but the largest free node of fra has 2500m cpu");
         assertThat(verdict(plan, "lon").reason())
-                .isEqualTo("needs 4 cpu, lon has 1 cpu free after reservations");
-        assertThat(plan.reason()).isEqualTo("fits nowhere; refused by capacity: 2");
+                .isEqualTo("a pod needs 4 cpu, but lon has 1 cpu free after reservations");
+        assertThat(plan.reason())
+                .isEqualTo("fits nowhere; 2 clusters are excluded for lack of capacity");
     }
 
     @Test
@@ -136,8 +140,8 @@ final class SchedulerTest {
         assertThat(waiting.unplaced()).isEqualTo(2);
         assertThat(waiting.reason())
                 .isEqualTo(
-                        "waits for a workload with app=db, but none is running; refused by"
-                                + " workload-affinity: 2");
+                        "waits for a workload with app=db, but none is running; 2 clusters are"
+                            + " excluded by the policy's workloadAffinity");
 
         Plan placed =
                 decide(aFleet(aCluster("fra"), aCluster("lon")).withWorkload("db", "lon"), request);
@@ -166,7 +170,7 @@ final class SchedulerTest {
                 .contains(
                         org.assertj.core.groups.Tuple.tuple(
                                 "latency-to-clients",
-                                "46.0 ms to 2 declared clients, weighted mean"));
+                                "46.0 ms to 2 declared clients (weighted mean)"));
     }
 
     @Test

@@ -114,7 +114,7 @@ final class SpreadTest {
                         web(10),
                         aPolicy("p").dividing(Division.Even).withSpread("region", 3, 0, 1));
         assertThat(plan.unplaced()).isZero();
-        assertThat(plan.reason()).contains("a 2, b 8");
+        assertThat(plan.reason()).contains("2 on a and 8 on b");
     }
 
     @Test
@@ -338,16 +338,16 @@ final class SpreadTest {
                                 aPolicy("p").dividing(Division.Even).withMaxClusters(1)))
                 .startsWith(
                         "PlacementPolicy shop/p limits the number of clusters or groups, and others"
-                                + " have more capacity; 2 fit");
+                            + " have more capacity; has room for 2 replicas");
         assertThat(reason("b", fleet, web(9), aPolicy("p").dividing(Division.Even).allOrNothing()))
-                .startsWith("all 9 replicas are required (allOrNothing); 2 fit");
+                .startsWith("all 9 replicas are required (allOrNothing); has room for 2 replicas");
         assertThat(
                         reason(
                                 "c",
                                 fleet,
                                 web(9),
                                 aPolicy("p").dividing(Division.Even).withClusterGroup("x", "a")))
-                .startsWith("in none of the clusterGroups of PlacementPolicy shop/p; 2 fit");
+                .startsWith("it is in none of the clusterGroups of PlacementPolicy shop/p");
     }
 
     @Test

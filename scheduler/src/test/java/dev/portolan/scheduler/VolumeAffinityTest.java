@@ -66,7 +66,7 @@ class VolumeAffinityTest {
         assertThat(SchedulerFixture.shares(plan)).isEqualTo(Map.of("fra", 1));
         assertThat(plan.unplaced()).isOne();
         assertThat(SchedulerFixture.verdict(plan, "lon").toString())
-                .contains("its volumes are on [fra]");
+                .contains("its volumes are on fra");
     }
 
     @Test
@@ -80,7 +80,8 @@ class VolumeAffinityTest {
     void waitsIfTheClusterOfASharedClaimIsNotSelected() {
         Plan plan = withClaimsOn(aPolicy("all").onClusters("fra"), "lon");
         assertThat(plan.clusters()).isEmpty();
-        assertThat(SchedulerFixture.verdict(plan, "fra").reason()).contains("[lon] (claim of-lon)");
+        assertThat(SchedulerFixture.verdict(plan, "fra").reason())
+                .contains("its claim of-lon is on lon");
     }
 
     @Test
@@ -193,14 +194,14 @@ class VolumeAffinityTest {
         Plan plan = decide(db.sharingClaim("pages").placedOn("fra", 1), even, PAGES_ON_LON);
         assertThat(plan.clusters()).isEmpty();
         assertThat(SchedulerFixture.verdict(plan, "fra").reason())
-                .contains("its volumes are on [fra] and [lon] (claim pages)");
+                .contains("its volumes are on fra, its claim pages is on lon");
     }
 
     @Test
     void waitsIfAClusterHasTooManyClaimsToList() {
         Plan plan = decide(db, even, new ClaimLocations(Map.of(), Map.of(), Set.of(LON)));
         assertThat(plan.clusters()).isEmpty();
-        assertThat(SchedulerFixture.verdict(plan, "fra").reason()).contains("may be on [lon]");
+        assertThat(SchedulerFixture.verdict(plan, "fra").reason()).contains("may be on lon");
     }
 
     private Map<String, Integer> shares(WorkloadFixture workload, PolicyFixture policy) {

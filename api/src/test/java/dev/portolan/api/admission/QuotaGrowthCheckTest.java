@@ -32,10 +32,10 @@ class QuotaGrowthCheckTest {
             value = {
                 // old CPU request | new CPU request | new replica count | expected error
                 "1 | 2    | 3 | ''",
-                "1 | 2100m | 3 | quota team of namespace shop: 2 of 8 cpu used by others, 6300m"
-                        + " asked for by the 3 running replicas",
-                "x | 3    | 3 | quota team of namespace shop: 2 of 8 cpu used by others, 9 asked"
-                        + " for by the 3 running replicas",
+                "1 | 2100m | 3 | quota team of namespace shop allows 8 cpu, of which other"
+                    + " workloads use 2, but 3 replicas ask for 6300m",
+                "x | 3    | 3 | quota team of namespace shop allows 8 cpu, of which other workloads"
+                    + " use 2, but 3 replicas ask for 9",
                 "x | 2    | 3 | ''",
                 "1 | 1    | 9 | ''",
                 "1 | 500m | 9 | ''"

@@ -54,10 +54,7 @@ final class FakePlacementOperations implements PlacementOperations {
                     81.5,
                     List.of(
                             new PlacementVerdict.Score(
-                                    "latency-to-clients",
-                                    81.5,
-                                    2,
-                                    "11.3 ms to 1 declared clients")),
+                                    "latency-to-clients", 81.5, 2, "11.3 ms to 1 declared client")),
                     "",
                     "gets 2 of 2");
     private static final PlacementVerdict REJECTED =
@@ -99,7 +96,8 @@ final class FakePlacementOperations implements PlacementOperations {
                 List.of(CHOSEN, REJECTED),
                 List.of(CHOSEN),
                 Map.of("affinity", 1),
-                "2 replicas, packed: fra 2");
+                "2 replicas on fra",
+                "");
     }
 
     private static Placement placement() {
@@ -118,7 +116,7 @@ final class FakePlacementOperations implements PlacementOperations {
                         Instant.EPOCH,
                         0),
                 Placement.Status.EMPTY
-                        .withReason("2 replicas, packed: fra 2")
+                        .withReason("2 replicas on fra")
                         .withVerdicts(List.of(CHOSEN))
                         .withHistory(
                                 List.of(

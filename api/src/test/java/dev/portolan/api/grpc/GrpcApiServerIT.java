@@ -107,7 +107,7 @@ final class GrpcApiServerIT {
         assertThat(response.getCommitted()).isFalse();
         assertThat(response.getDecision().getClusters(0).getCluster()).isEqualTo("fra");
         assertThat(response.getDecision().getVerdicts(0).getScores(0).getDetail())
-                .isEqualTo("11.3 ms to 1 declared clients");
+                .isEqualTo("11.3 ms to 1 declared client");
         assertThat(response.getDecision().getVerdictsList())
                 .extracting(ClusterVerdict::getCluster)
                 .containsExactly("fra", "tyo");

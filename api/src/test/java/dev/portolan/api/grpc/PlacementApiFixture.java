@@ -182,7 +182,8 @@ final class PlacementApiFixture implements AutoCloseable {
                 verdicts,
                 verdicts,
                 Map.of(),
-                "all to fra");
+                "all to fra",
+                "");
     }
 
     /** Returns the shared client, which has no client certificate. */

@@ -49,7 +49,7 @@ class MemberCapacityIT {
                                                     + " {.status.clusters[*].pending}"))
                             .isEqualTo("beta 3"));
             assertThat(placement("large", "{.status.reason}"))
-                    .contains("relies on new nodes for 3 in beta");
+                    .contains("beta has to add nodes for 3 replicas");
             assertThat(
                             namespace
                                     .member("beta")
@@ -87,8 +87,7 @@ class MemberCapacityIT {
         eventually(() ->
                 assertThat(placement("web", "{.status.clusters[*].observed.cpu}"))
                         .isEqualTo("60m 10m"));
-        assertThatThrownBy(() -> control.apply(policy("60m")))
-                .hasMessageContaining("120m asked for");
+        assertThatThrownBy(() -> control.apply(policy("60m"))).hasMessageContaining(" for 120m");
     }
 
     private static String policy(String cpu) {

@@ -97,7 +97,7 @@ class PersistentDataIT {
                         federation
                                 .portolan("explain", "statefulset/ledger", "-n", namespace.name())
                                 .success())
-                .containsIgnoringWhitespaces("its volumes are on [gamma]");
+                .containsIgnoringWhitespaces("its volumes are on gamma");
 
         gamma.run("delete", "pvc/data-ledger-0", "--wait=false");
         eventually(() ->

@@ -39,7 +39,9 @@ final class PreemptionTest {
             assertThat(harness.placement("batch").status().unplaced()).isEqualTo(2);
             assertThat(harness.placement("batch").status().history())
                     .extracting(Placement.Decision::reason)
-                    .anyMatch(reason -> reason.startsWith("2 preempted on fra by deployment/bank"));
+                    .anyMatch(reason ->
+                            reason.startsWith(
+                                    "2 replicas were preempted on fra by deployment/bank"));
             assertThat(harness.placement("bank").status().nominated()).isEmpty();
 
             harness.join("lon", 4);
@@ -148,8 +150,8 @@ final class PreemptionTest {
                     .extracting(decision -> decision.reason().replaceFirst(",.*", ""))
                     .filteredOn(reason -> reason.contains(" preempted on "))
                     .containsExactlyInAnyOrder(
-                            "1 preempted on fra by deployment/bank",
-                            "1 preempted on fra by deployment/web");
+                            "1 replica was preempted on fra by deployment/bank",
+                            "1 replica was preempted on fra by deployment/web");
         });
     }
 }

@@ -88,7 +88,8 @@ final class SafetyInvariantsTest {
                             plan.verdicts(),
                             plan.topVerdicts(),
                             plan.refusals(),
-                            "decision " + calls.incrementAndGet());
+                            "decision " + calls.incrementAndGet(),
+                            "");
                 };
         assertThat(violations(new PlacementSimulation(flappingDecider, EnabledFaults.none())))
                 .anyMatch(line -> line.contains("does not converge"));
@@ -150,6 +151,7 @@ final class SafetyInvariantsTest {
                 plan.verdicts(),
                 plan.topVerdicts(),
                 plan.refusals(),
-                plan.reason());
+                plan.reason(),
+                "");
     }
 }

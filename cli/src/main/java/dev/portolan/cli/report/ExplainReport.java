@@ -16,8 +16,8 @@ public final class ExplainReport {
     private ExplainReport() {}
 
     /**
-     * Formats a placement: the decision, each cluster's verdict, messages from the members, and
-     * earlier decisions.
+     * Formats a placement: the decision, each cluster's verdict, messages from the members, and the
+     * history with the cause of each move.
      *
      * <p>Capacity and latency change after a decision, so the report shows the current scores if
      * they are known. If they would lead to a different placement, it shows the original scores
@@ -56,9 +56,8 @@ public final class ExplainReport {
             }
         }
         if (status.history().size() > 1) {
-            text.append("\n  earlier decisions\n");
-            for (Placement.Decision earlier :
-                    status.history().subList(1, status.history().size())) {
+            text.append("\n  history, newest first\n");
+            for (Placement.Decision earlier : status.history()) {
                 text.append(
                         WrappedText.of(
                                 "    " + earlier.at() + "  ",

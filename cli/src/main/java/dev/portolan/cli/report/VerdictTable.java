@@ -121,10 +121,10 @@ public enum VerdictTable {
         if (this == BRIEF && verdict.replicas() > 0 && !isRejected(verdict)) {
             return "";
         }
-        String filter = isRejected(verdict) ? "refused by " + verdict.refusedBy() + ": " : "";
+        String filter = isRejected(verdict) ? " (" + verdict.refusedBy() + " filter)" : "";
         var text =
                 new StringBuilder(
-                        WrappedText.of("  " + verdict.cluster() + ": ", filter + verdict.reason()));
+                        WrappedText.of("  " + verdict.cluster() + filter + ": ", verdict.reason()));
         if (this == DETAILED) {
             for (PlacementVerdict.Score score : verdict.scores()) {
                 String label =

@@ -63,7 +63,7 @@ class ExplainReportTest {
                           aws-frankfurt  2         40    87.3   91
                           gcp-tokyo      -         -     -      -
 
-                          gcp-tokyo: refused by affinity: label area is apac, not emea
+                          gcp-tokyo (affinity filter): label area is apac, not emea
                         """);
     }
 
@@ -123,7 +123,7 @@ class ExplainReportTest {
     }
 
     @Test
-    void listsEarlierDecisionsWithReasons() {
+    void listsEveryDecisionWithItsCause() {
         Placement.Decision current =
                 new Placement.Decision(
                         Instant.parse("2026-01-01T00:00:10Z"),
@@ -142,7 +142,8 @@ class ExplainReportTest {
                                 Optional.empty(),
                                 VerdictTable.BRIEF))
                 .contains(
-                        "earlier decisions\n"
+                        "history, newest first\n"
+                                + "    2026-01-01T00:00:10Z  aws-frankfurt=2  gcp-tokyo was lost\n"
                                 + "    2026-01-01T00:00:00Z  gcp-tokyo=2  first placement\n");
     }
 

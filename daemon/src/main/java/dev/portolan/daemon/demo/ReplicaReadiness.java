@@ -2,6 +2,7 @@ package dev.portolan.daemon.demo;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.resource.MessageText;
 
 import java.util.HashMap;
 import java.util.List;
@@ -43,7 +44,11 @@ record ReplicaReadiness(int ready, int desired, int surplus) {
     }
 
     String describe() {
-        String text = ready + " of " + desired + " replicas are ready";
+        String text =
+                ready
+                        + " of "
+                        + MessageText.count(desired, "replica is", "replicas are")
+                        + " ready";
         return surplus == 0
                 ? text
                 : text + "; " + surplus + " more still run on their previous clusters";

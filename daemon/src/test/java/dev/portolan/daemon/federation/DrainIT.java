@@ -62,7 +62,7 @@ class DrainIT {
                     .contains(
                             "these workloads cannot leave " + drained,
                             "deployment/web",
-                            "names only [");
+                            "names only " + drained);
             assertThat(run(federation, 1, "drain", "nowhere"))
                     .contains("there is no member nowhere; there are " + members);
         }

@@ -47,7 +47,7 @@ class PlacementExamplesIT {
                                 "get", "deployment/search", "-o=jsonpath={.status.readyReplicas}"))
                 .isEqualTo("5");
         assertThat(federation.kubectl().apply("larger.yaml", example.replace("200m", "400m")).err())
-                .contains("after overrides", "1200m asked for");
+                .contains("after overrides", " for 1200m");
 
         // The shares now add up to less than the template's count.
         federation.apply(

@@ -72,8 +72,8 @@ class PlacementQuotaIT {
         awaitPlaced("web", 3, 2);
 
         String expectedReason =
-                "quota compute of namespace team: 100m of 400m cpu used by others, 500m asked for,"
-                        + " fits 3 of 5 replicas";
+                "quota compute of namespace team allows 400m cpu, of which other workloads use"
+                    + " 100m, but 5 replicas ask for 500m, so it admits only 3 replicas";
         assertThat(kubectl.run("describe", "placement", "web-deployment", "-n", "team").out())
                 .contains(expectedReason);
         assertThat(kubectl.run("get", "events", "-n", "team").out())
@@ -94,8 +94,8 @@ class PlacementQuotaIT {
                                         "--requests=cpu=250m")
                                 .err())
                 .contains(
-                        "quota compute of namespace team: 100m of 1 cpu used by others, 1250m asked"
-                                + " for by the 5 running replicas");
+                        "quota compute of namespace team allows 1 cpu, of which other workloads use"
+                            + " 100m, but 5 replicas ask for 1250m");
 
         apply(quota("200m"));
         awaitUsed("requests.cpu: 600m/200m");

@@ -44,8 +44,8 @@ class WorkloadAffinityIT {
         federation.awaitPlacementField(
                 "shop",
                 "{.status.reason}",
-                "waits for a workload with app=db, but none is running; refused by"
-                        + " workload-affinity: 3");
+                "waits for a workload with app=db, but none is running; 3 clusters are excluded by"
+                    + " the policy's workloadAffinity");
 
         federation.apply(policy("db", "clusterAffinity: {clusterNames: [gcp-london]}"));
         federation.apply(deployment("db"));

@@ -6,6 +6,7 @@ import dev.portolan.discovery.member.SlowStart;
 import dev.portolan.discovery.service.ImportedService;
 import dev.portolan.discovery.service.ServiceExporter;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.MessageText;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -226,8 +227,7 @@ public final class ExporterSelector {
                             ? "its gateway cannot be reached from here, but no other member can"
                                     + " take over"
                             : "left out: its gateway cannot be reached from here";
-            case UNUSABLE ->
-                    "left out: none of its " + exporter.endpoints().size() + " endpoints is ready";
+            case UNUSABLE -> "left out: it has no ready endpoint";
         };
     }
 
@@ -240,8 +240,8 @@ public final class ExporterSelector {
     private static String describeReadiness(ServiceExporter exporter) {
         return exporter.readyEndpointCount()
                 + " of "
-                + exporter.endpoints().size()
-                + " endpoints ready";
+                + MessageText.count(exporter.endpoints().size(), "endpoint")
+                + " ready";
     }
 
     private static long roundedLatencyMillis(Candidate candidate) {

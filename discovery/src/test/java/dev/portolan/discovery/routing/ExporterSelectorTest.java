@@ -104,7 +104,7 @@ class ExporterSelectorTest {
                 .containsExactly(
                         "210 ms away, 1 of 2 endpoints ready",
                         "left out: the member is not Ready",
-                        "left out: none of its 2 endpoints is ready");
+                        "left out: it has no ready endpoint");
     }
 
     @Test
@@ -153,7 +153,7 @@ class ExporterSelectorTest {
         assertThat(order)
                 .extracting(Candidate::reason)
                 .containsExactly(
-                        "210 ms away, 1 of 1 endpoints ready",
+                        "210 ms away, 1 of 1 endpoint ready",
                         "left out: overloaded at 85% utilization, 0 ms away",
                         "left out: the member is drained, 25 ms away");
         assertThat(order(service, FROM_DUB, ALL_REACHABLE, new RoutingPreference(70, 0)))
@@ -174,7 +174,7 @@ class ExporterSelectorTest {
         assertThat(order(service, FROM_DUB))
                 .extracting(Candidate::reason)
                 .containsExactly(
-                        "210 ms away, 1 of 1 endpoints ready",
+                        "210 ms away, 1 of 1 endpoint ready",
                         "left out: the service there is drained, 25 ms away");
     }
 
@@ -189,7 +189,7 @@ class ExporterSelectorTest {
         assertThat(order(service, FROM_DUB, PARTITIONED, RoutingPreference.ANY))
                 .extracting(Candidate::cluster, Candidate::chosen, Candidate::reason)
                 .containsExactly(
-                        tuple(new ClusterName("tyo"), true, "210 ms away, 1 of 1 endpoints ready"),
+                        tuple(new ClusterName("tyo"), true, "210 ms away, 1 of 1 endpoint ready"),
                         tuple(
                                 new ClusterName("fra"),
                                 false,

@@ -30,6 +30,8 @@ import java.util.TreeMap;
  *     clusters; may be computed lazily
  * @param refusals the number of clusters that each filter rejected, by filter name
  * @param reason a one-sentence summary of the decision
+ * @param moveCause the reason why the assignment differs from the current one; empty if it does
+ *     not, or is the first
  */
 @RecordBuilder
 public record Plan(
@@ -43,7 +45,8 @@ public record Plan(
         List<PlacementVerdict> verdicts,
         List<PlacementVerdict> topVerdicts,
         Map<String, Integer> refusals,
-        String reason)
+        String reason,
+        String moveCause)
         implements PlanBuilder.With {
     public Plan {
         reason = MessageText.abbreviate(reason);
@@ -76,7 +79,13 @@ public record Plan(
                 verdicts.stream().map(verdict -> verdict.heldBack(cause)).toList(),
                 topVerdicts.stream().map(verdict -> verdict.heldBack(cause)).toList(),
                 refusals,
-                cause);
+                cause,
+                "");
+    }
+
+    /** Returns the cause and the result, for the history and the event. */
+    public String describeChange() {
+        return moveCause.isEmpty() ? reason : MessageText.abbreviate(moveCause + "; now " + reason);
     }
 
     public Plan withReasonAppended(String detail) {

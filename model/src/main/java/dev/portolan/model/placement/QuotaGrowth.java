@@ -48,11 +48,7 @@ public final class QuotaGrowth {
                         limit.cluster().map(after::onCluster).orElseGet(after::total);
                 if (requested.amount(limit.hard().resource()) > limit.usedByPlacement()
                         && !limit.admits(requested)) {
-                    violations.add(
-                            limit.rejectionMessage(requested)
-                                    + " by the "
-                                    + requested.pods()
-                                    + " running replicas");
+                    violations.add(limit.rejectionMessage(requested));
                 }
             }
         }

@@ -2,6 +2,7 @@ package dev.portolan.model.policy;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Namespace;
 
 import java.util.Optional;
@@ -26,7 +27,7 @@ public record QuotaLimit(
         long used,
         long usedByPlacement) {
     private static final Pattern USAGE_IN_MESSAGE =
-            Pattern.compile("\\S+ of (\\S+ \\S+(?: on \\S+)?) used by others");
+            Pattern.compile(", of which other workloads use [^,]+");
 
     /**
      * The resources that placements have reserved.
@@ -58,29 +59,34 @@ public record QuotaLimit(
     }
 
     /**
-     * Returns a message such as {@code quota compute of namespace shop: 12 of 16 cpu used by
-     * others, 6 asked for}.
+     * Returns a message such as {@code quota compute of namespace shop allows 16 cpu, of which
+     * other workloads use 12, but 2 replicas ask for 6}.
      *
      * @param requested the resources that the placement would reserve in the limit's scope
      */
     public String rejectionMessage(ResourceVector requested) {
-        String prefix = "quota " + quota + " of namespace " + namespace + ": ";
+        String prefix = "quota " + quota + " of namespace " + namespace;
         long amount = requested.amount(hard.resource());
         if (amount <= 0) {
             return prefix
+                    + " limits "
                     + hard.resource()
-                    + " is limited, and the pods do not say how much they request";
+                    + ", and the pods do not say how much they request";
         }
+        long usedByOthers = used - usedByPlacement;
         return prefix
-                + hard.format(used - usedByPlacement)
-                + " of "
-                + hard.format(hard.amount())
-                + " "
-                + hard.resource()
+                + " allows "
+                + (hard.resource().equals("pods")
+                        ? MessageText.count(hard.amount(), "pod")
+                        : hard.format(hard.amount()) + " " + hard.resource())
                 + cluster.map(name -> " on " + name).orElse("")
-                + " used by others, "
-                + hard.format(amount)
-                + " asked for";
+                + (usedByOthers == 0
+                        ? ""
+                        : ", of which other workloads use " + hard.format(usedByOthers))
+                + ", but "
+                + MessageText.count(requested.pods(), "replica asks", "replicas ask")
+                + " for "
+                + hard.format(amount);
     }
 
     /**
@@ -88,6 +94,6 @@ public record QuotaLimit(
      * the same when they change.
      */
     public static String stripUsage(String text) {
-        return USAGE_IN_MESSAGE.matcher(text).replaceAll("$1");
+        return USAGE_IN_MESSAGE.matcher(text).replaceAll("");
     }
 }

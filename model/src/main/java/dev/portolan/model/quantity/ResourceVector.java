@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -207,6 +208,14 @@ public record ResourceVector(
             case "ephemeral-storage" -> ephemeralStorage.toString();
             default -> Long.toString(amount(resource));
         };
+    }
+
+    /** Formats each of a pod's requests, such as {@code 250m cpu}. */
+    public List<String> displayRequests() {
+        return toResourceList().entrySet().stream()
+                .filter(amount -> !amount.getKey().equals("pods"))
+                .map(amount -> amount.getValue() + " " + amount.getKey())
+                .toList();
     }
 
     private static long quotient(long available, long requested) {

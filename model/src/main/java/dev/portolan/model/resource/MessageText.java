@@ -1,13 +1,54 @@
 package dev.portolan.model.resource;
 
-/** Bounds the messages that Portolan stores, since they may quote input of any length. */
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The wording of counts and lists in messages for people, and the bound on their length. */
 public final class MessageText {
     private static final int MAX_CHARACTERS = 2_048;
     private static final String ELLIPSIS = "...";
 
+    private static final int MAX_LISTED = 20;
+
     private MessageText() {}
 
-    /** Truncates a message to 2,048 characters. */
+    /** Returns {@code 1 pod} or {@code 2 pods}, for a noun with a regular plural. */
+    public static String count(long count, String noun) {
+        return count(count, noun, noun + "s");
+    }
+
+    /**
+     * Returns the number with the words that agree with it: {@code 1 pod is}, {@code 2 pods are}.
+     */
+    public static String count(long count, String singular, String plural) {
+        return count + " " + (count == 1 ? singular : plural);
+    }
+
+    /** Returns {@code a, b and c} for up to 20 items, or {@code none}. */
+    public static String list(Collection<?> items) {
+        return list(items, MAX_LISTED);
+    }
+
+    /** Lists the first items, and counts the others: {@code a, b and 7 more}. */
+    public static String list(Collection<?> items, int maxListed) {
+        List<String> parts = new ArrayList<>();
+        items.stream().limit(maxListed).forEach(item -> parts.add(item.toString()));
+        if (items.size() > maxListed) {
+            parts.add((items.size() - maxListed) + " more");
+        }
+        String last = parts.isEmpty() ? "none" : parts.removeLast();
+        return parts.isEmpty() ? last : String.join(", ", parts) + " and " + last;
+    }
+
+    /** Lists labels or annotations by key: {@code a=1 and b=2}. */
+    public static String pairs(Map<String, String> entries) {
+        return list(new TreeMap<>(entries).entrySet());
+    }
+
+    /** Truncates a message to 2,048 characters, since it may quote input of any length. */
     public static String abbreviate(String message) {
         return abbreviate(message, MAX_CHARACTERS);
     }

@@ -1,12 +1,15 @@
 package dev.portolan.model.service;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Revision;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -252,13 +255,21 @@ public final class ExportConflicts {
                 "%s %s in %s but %s in the older export of %s, which %s"
                         .formatted(
                                 property.label(),
-                                newer,
+                                display(newer),
                                 export.cluster(),
-                                older,
+                                display(older),
                                 oldest.cluster(),
                                 outcome);
         return Optional.of(
                 new Conflict(export.cluster(), oldest.cluster(), property.field(), message));
+    }
+
+    private static String display(Object value) {
+        return switch (value) {
+            case Collection<?> items -> MessageText.list(items);
+            case Map<?, ?> entries -> MessageText.list(entries.entrySet());
+            default -> value.toString();
+        };
     }
 
     private static Conflict typeConflict(Export export, Export oldest) {

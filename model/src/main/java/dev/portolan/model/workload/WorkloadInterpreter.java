@@ -127,7 +127,7 @@ public record WorkloadInterpreter(
                 throw failure(
                         InterpreterExpression.DEPENDENCIES,
                         "each entry needs a name and a kind among "
-                                + new TreeSet<>(DEPENDENCY_TYPES.keySet()));
+                                + MessageText.list(new TreeSet<>(DEPENDENCY_TYPES.keySet())));
             }
             if (!entry.path("name").asText().isEmpty()) {
                 keys.add(new ResourceKey(type, template.namespace(), entry.path("name").asText()));

@@ -104,14 +104,16 @@ final class PlacementQuotaTest {
                         HardLimit.parse(Map.of("requests.memory", "16Gi")).getFirst(),
                         12L << 30,
                         1L << 30);
-        ResourceVector requested = ResourceVector.parse(Map.of("memory", "4Gi"));
+        ResourceVector requested = ResourceVector.parse(Map.of("memory", "4Gi", "pods", "2"));
 
         assertThat(limit.rejectionMessage(requested))
                 .isEqualTo(
-                        "quota team of namespace shop: 11Gi of 16Gi memory on fra used by others,"
-                                + " 4Gi asked for");
+                        "quota team of namespace shop allows 16Gi memory on fra, of which other"
+                            + " workloads use 11Gi, but 2 replicas ask for 4Gi");
         assertThat(QuotaLimit.stripUsage(limit.rejectionMessage(requested)))
-                .isEqualTo("quota team of namespace shop: 16Gi memory on fra, 4Gi asked for");
+                .isEqualTo(
+                        "quota team of namespace shop allows 16Gi memory on fra, but 2 replicas ask"
+                            + " for 4Gi");
     }
 
     @Test

@@ -57,8 +57,8 @@ class ExportConflictsTest {
                                 new ClusterName("dub"),
                                 new ClusterName("fra"),
                                 Field.PORTS,
-                                "the ports are [http 8080/TCP, metrics 9090/TCP] in dub but [http"
-                                    + " 80/TCP] in the older export of fra, which wins where they"
+                                "the ports are http 8080/TCP and metrics 9090/TCP in dub but http"
+                                    + " 80/TCP in the older export of fra, which wins where they"
                                     + " clash"));
         assertThat(resolution.excludes(new ClusterName("dub"))).isFalse();
         assertThat(resolution.backingPort(HTTP, List.of(HTTP_8080, METRICS))).isEmpty();

@@ -6,6 +6,7 @@ import dev.portolan.model.cluster.AdoptionScope;
 import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 
@@ -55,7 +56,7 @@ record ApplyGuard(CopyPlan.Apply apply, AdoptionScope adoption)
                 ? Optional.empty()
                 : Optional.of(
                         "has its own value at "
-                                + String.join(", ", conflicts)
+                                + MessageText.list(conflicts)
                                 + "; annotate it in the member with "
                                 + ADOPTION_HINT);
     }

@@ -10,7 +10,6 @@ import dev.portolan.model.resource.ResourceKey;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Revises the plan of the {@link ApplyPlanner} under the {@link PropagationControls}. It releases
@@ -153,9 +152,7 @@ final class ControlledPlanner {
     }
 
     static String describe(Set<String> paths) {
-        String listed = paths.stream().limit(MAX_REPORTED_PATHS).collect(Collectors.joining(", "));
-        int more = paths.size() - MAX_REPORTED_PATHS;
-        return MessageText.abbreviate(more > 0 ? listed + " and " + more + " more" : listed);
+        return MessageText.abbreviate(MessageText.list(paths, MAX_REPORTED_PATHS));
     }
 
     private boolean mayProceed(CopyPlan.Apply apply) {

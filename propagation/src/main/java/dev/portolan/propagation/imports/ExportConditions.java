@@ -7,6 +7,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.service.ExportConflicts.Conflict;
 import dev.portolan.model.service.ExportedMetadata;
 import dev.portolan.model.service.MemberService;
@@ -138,11 +139,7 @@ public final class ExportConditions {
             String message = "this export is excluded because an older export has a different type";
             return Condition.of("Ready", false, "Failed", message, now);
         }
-        String message =
-                "exported by "
-                        + contributedTo.get().clusters().stream()
-                                .map(ClusterName::value)
-                                .collect(Collectors.joining(", "));
+        String message = "exported by " + MessageText.list(contributedTo.get().clusters());
         return Condition.of("Ready", true, "Exported", message, now);
     }
 

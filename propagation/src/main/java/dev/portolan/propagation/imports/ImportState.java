@@ -6,6 +6,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.MessageText;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -84,7 +85,8 @@ record ImportState(
                     READY, false, "Pending", "Service " + name + " has no cluster IP yet", since);
         }
         if (!service.headless() && ips().isEmpty()) {
-            String message = "this cluster has no service network for " + families();
+            String message =
+                    "this cluster has no service network for " + MessageText.list(families());
             return Condition.of(READY, false, "IPFamilyNotSupported", message, since);
         }
         if (unroutable.isEmpty()) {
@@ -93,7 +95,7 @@ record ImportState(
         boolean usable = unroutable.size() < service.exporters().size();
         String message =
                 "there is no route to the endpoints in "
-                        + unroutable
+                        + MessageText.list(unroutable)
                         + ": give the members the same spec.podNetwork, or give the Service a load"
                         + " balancer";
         return Condition.of(READY, usable, usable ? READY : "NoRoute", message, since);

@@ -9,6 +9,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.workload.JobOutcome;
 
 import java.time.Instant;
@@ -148,7 +149,7 @@ final class BatchStatusAggregator {
             }
         }
         status.put("completionTime", now.toString());
-        String message = "completed in " + String.join(", ", results.keySet());
+        String message = "completed in " + MessageText.list(results.keySet());
         putCondition(
                 status,
                 Condition.of(JobOutcome.COMPLETE, true, "CompletionsReached", message, now));

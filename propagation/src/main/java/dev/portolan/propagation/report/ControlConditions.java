@@ -9,6 +9,7 @@ import dev.portolan.model.policy.DriftRule;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.propagation.apply.ControlFinding;
@@ -154,7 +155,7 @@ final class ControlConditions {
             String message = cause + "; no changes are waiting";
             return Condition.of(Placement.SUSPENDED, true, "NoChanges", message, now);
         }
-        String message = cause + "; changes are waiting for " + String.join(", ", waitingMembers);
+        String message = cause + "; changes are waiting for " + MessageText.list(waitingMembers);
         return Condition.of(Placement.SUSPENDED, true, "ChangesWaiting", message, now);
     }
 

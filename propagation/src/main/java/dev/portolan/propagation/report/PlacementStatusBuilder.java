@@ -176,8 +176,7 @@ final class PlacementStatusBuilder {
             report.unschedulable()
                     .ifPresent(unschedulable ->
                             messages.add(
-                                    unschedulable.pods()
-                                            + (unschedulable.pods() == 1 ? " pod is" : " pods are")
+                                    MessageText.count(unschedulable.pods(), "pod is", "pods are")
                                             + " pending: "
                                             + unschedulable.message()));
         }
@@ -278,7 +277,11 @@ final class PlacementStatusBuilder {
                     Placement.HEALTHY, false, "InterpreterFailed", interpreterError.get(), now);
         }
         int ready = clusters.stream().mapToInt(Placement.ClusterStatus::ready).sum();
-        String message = ready + " of " + desired + " replicas are ready";
+        String message =
+                ready
+                        + " of "
+                        + MessageText.count(desired, "replica is", "replicas are")
+                        + " ready";
         return ready >= desired
                 ? Condition.of(Placement.HEALTHY, true, "ReplicasReady", message, now)
                 : Condition.of(Placement.HEALTHY, false, "ReplicasMissing", message, now);

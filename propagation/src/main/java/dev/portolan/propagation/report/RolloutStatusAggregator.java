@@ -11,6 +11,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.propagation.observe.WorkloadReport;
 
@@ -177,7 +178,10 @@ final class RolloutStatusAggregator {
         boolean isMet = available >= expected;
         String reason = isMet ? "MinimumReplicasAvailable" : "MinimumReplicasUnavailable";
         String message =
-                available + " of " + expected + " replicas are available across the federation";
+                available
+                        + " of "
+                        + MessageText.count(expected, "replica is", "replicas are")
+                        + " available across the federation";
         return Condition.of("Available", isMet, reason, message, input.now());
     }
 

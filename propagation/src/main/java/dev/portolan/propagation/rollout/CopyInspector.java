@@ -7,6 +7,7 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.policy.HealthGate;
 import dev.portolan.model.policy.RolloutRule;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.rollout.MemberProgress;
 import dev.portolan.model.rollout.Rollout;
@@ -250,14 +251,23 @@ final class CopyInspector {
                         .map(message -> ": " + message)
                         .orElse("");
         if (report.updated() < toUpdate) {
-            return Optional.of(report.updated() + " of " + toUpdate + " pods are updated" + cause);
+            return Optional.of(
+                    report.updated()
+                            + " of "
+                            + MessageText.count(toUpdate, "pod is", "pods are")
+                            + " updated"
+                            + cause);
         }
         if (report.replicas() > report.desired()) {
             return Optional.of("old pods are still running" + cause);
         }
         if (report.available() < report.desired()) {
             return Optional.of(
-                    report.available() + " of " + report.desired() + " pods are available" + cause);
+                    report.available()
+                            + " of "
+                            + MessageText.count(report.desired(), "pod is", "pods are")
+                            + " available"
+                            + cause);
         }
         return Optional.empty();
     }

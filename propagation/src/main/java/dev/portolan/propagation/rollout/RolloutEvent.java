@@ -1,6 +1,7 @@
 package dev.portolan.propagation.rollout;
 
 import dev.portolan.model.control.EventSink.Severity;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.rollout.Rollout;
 import dev.portolan.model.rollout.WaveStatus;
 
@@ -64,7 +65,7 @@ record RolloutEvent(Severity severity, String reason, String message) {
                 String drain =
                         status.drained().isEmpty()
                                 ? ""
-                                : "; meanwhile clients avoid " + status.drained();
+                                : "; meanwhile clients avoid " + MessageText.list(status.drained());
                 yield Optional.of(
                         warning("RollingBack", "all members return to version " + stable + drain));
             }

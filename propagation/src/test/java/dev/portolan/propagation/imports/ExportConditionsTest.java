@@ -41,7 +41,7 @@ class ExportConditionsTest {
         assertThat(conditions(FEDERATION_WIDE))
                 .containsExactly(
                         "Valid=True Valid: there is a Service to export",
-                        "Ready=True Exported: exported by dublin, lon",
+                        "Ready=True Exported: exported by dublin and lon",
                         "Conflict=False NoConflicts: all exports of this name agree");
         Document written = next(EXPORT, FEDERATION_WIDE).orElseThrow();
         assertThat(next(written, FEDERATION_WIDE)).as("the conditions are unchanged").isEmpty();
@@ -77,7 +77,7 @@ class ExportConditionsTest {
                     + " lon: the endpoints of dublin are left out";
 
         assertThat(conditions(FEDERATION_WIDE))
-                .contains("Ready=True Exported: exported by lon, tokyo", conflict);
+                .contains("Ready=True Exported: exported by lon and tokyo", conflict);
         assertThat(conditions(inMember("lon", true))).contains(conflict);
         assertThat(conditions(inMember("dublin", true)))
                 .contains(
@@ -103,9 +103,9 @@ class ExportConditionsTest {
                 .contains(
                         "Valid=True Valid: there is a Service to export; its imports cannot have"
                                 + " label portolan.dev/derived=import, label tier=not a value",
-                        "Conflict=True LabelsConflict: the exported labels are"
-                                + " {example.org/tier=tin} in dublin but {example.org/tier=gold} in"
-                                + " the older export of lon, which is served");
+                        "Conflict=True LabelsConflict: the exported labels are example.org/tier=tin"
+                            + " in dublin but example.org/tier=gold in the older export of lon,"
+                            + " which is served");
     }
 
     @Test

@@ -279,7 +279,7 @@ class ImportPlannerTest {
 
         fleet.addExporter("lon", 1);
         assertThat(readyCondition().isTrue()).isTrue();
-        assertThat(readyCondition().message()).contains("[dublin]", "podNetwork");
+        assertThat(readyCondition().message()).contains("in dublin:", "podNetwork");
     }
 
     @Test

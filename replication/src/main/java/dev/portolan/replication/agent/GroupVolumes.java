@@ -1,5 +1,6 @@
 package dev.portolan.replication.agent;
 
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.volume.Obstacle;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationException;
@@ -123,8 +124,8 @@ final class GroupVolumes {
                                         .isPresent());
         return new Obstacle(
                 empty ? Obstacle.Reason.VolumeEmpty : Obstacle.Reason.VolumeReplaced,
-                "claim "
-                        + String.join(", ", replaced)
+                (replaced.size() == 1 ? "claim " : "each of the claims ")
+                        + MessageText.list(replaced)
                         + (empty
                                 ? " has a new, empty volume"
                                 : " has another volume than the one that was protected"));

@@ -8,6 +8,7 @@ import dev.portolan.model.control.Term;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
@@ -136,7 +137,7 @@ final class ProtectionFinalizer {
                             Severity.Warning,
                             "StaleClaims",
                             "outdated claims remain on "
-                                    + stale
+                                    + MessageText.list(stale)
                                     + "; delete them there, or the workload may one day start from"
                                     + " them");
         }

@@ -7,6 +7,7 @@ import dev.portolan.model.cluster.LatencyMatrix;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberStorageClass;
 import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
@@ -110,8 +111,8 @@ public final class ReplicationPlanner {
                         ? ""
                         : selectedCount
                                 + " of "
-                                + input.policy().replicas()
-                                + " replicas could be placed: "
+                                + MessageText.count(input.policy().replicas(), "replica")
+                                + " could be placed: "
                                 + String.join("; ", rejections);
         return new Selection(replicas, shortfall);
     }

@@ -1,5 +1,6 @@
 package dev.portolan.replication.recovery;
 
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOrder;
 import dev.portolan.replication.view.ApplicationView;
@@ -44,7 +45,7 @@ final class FailoverOrder {
                         ? Optional.empty()
                         : Optional.of(
                                 "waiting at most %d s for %s to fail over first"
-                                        .formatted(left.toSeconds(), ahead));
+                                        .formatted(left.toSeconds(), MessageText.list(ahead)));
             }
             waves.get(i).stream()
                     .filter(other ->

@@ -1,6 +1,7 @@
 package dev.portolan.replication.recovery;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.LeaseTerms;
@@ -114,9 +115,12 @@ record FencingProof(GroupState state, List<Entry> live) {
         return entry.terms().witnesses().size() - silent.size() >= entry.terms().sealsNeeded()
                 ? Optional.empty()
                 : Optional.of(
-                        "it can renew its lease through the witnesses "
-                                + silent
-                                + ", which do not respond");
+                        "it can renew its lease through "
+                                + MessageText.count(
+                                        silent.size(), "witness that does", "witnesses that do")
+                                + " not respond ("
+                                + MessageText.list(silent)
+                                + ")");
     }
 
     static String askForAttestation(GroupState state, ClusterName primary, String problem) {

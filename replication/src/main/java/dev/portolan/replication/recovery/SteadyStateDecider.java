@@ -1,6 +1,7 @@
 package dev.portolan.replication.recovery;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Obstacle;
 import dev.portolan.model.volume.VolumeGroup;
@@ -96,7 +97,9 @@ final class SteadyStateDecider {
         return state.writable(
                 ProtectionPhase.Protecting,
                 shortfall.isEmpty()
-                        ? "waiting for a complete generation on " + replicas + agentMessages(state)
+                        ? "waiting for a complete generation on "
+                                + MessageText.list(replicas)
+                                + agentMessages(state)
                         : shortfall);
     }
 
@@ -124,7 +127,8 @@ final class SteadyStateDecider {
                         .toList();
         return replicas.size() - untried.size() < state.context().policy().replicas()
                 ? state.writable(
-                        ProtectionPhase.Protecting, "waiting for a trial restore on " + untried)
+                        ProtectionPhase.Protecting,
+                        "waiting for a trial restore on " + MessageText.list(untried))
                 : state.writable(
                         ProtectionPhase.Protected,
                         grant.primary() + " is primary in epoch " + grant.epoch());

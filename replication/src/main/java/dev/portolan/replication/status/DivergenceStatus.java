@@ -1,5 +1,6 @@
 package dev.portolan.replication.status;
 
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.replication.view.ApplicationView;
@@ -59,7 +60,11 @@ final class DivergenceStatus {
         String message =
                 "%s kept unreplicated writes in %s; `portolan dr status` shows how to fetch or discard them"
                         .formatted(
-                                found.stream().map(Divergence.Located::member).distinct().toList(),
+                                MessageText.list(
+                                        found.stream()
+                                                .map(Divergence.Located::member)
+                                                .distinct()
+                                                .toList()),
                                 found.getFirst().isInClaims()
                                         ? "the claims"
                                         : "copies of %d bytes"

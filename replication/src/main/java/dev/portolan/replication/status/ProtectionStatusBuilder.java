@@ -2,6 +2,7 @@ package dev.portolan.replication.status;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.ProtectedApplication;
@@ -202,8 +203,8 @@ public final class ProtectionStatusBuilder {
                     "NoGeneration",
                     snapshotTimes.size()
                             + " of "
-                            + requiredReplicas
-                            + " replicas hold a complete generation"
+                            + MessageText.count(requiredReplicas, "replica holds", "replicas hold")
+                            + " a complete generation"
                             + primaryMessage(context.view()),
                     now);
         }

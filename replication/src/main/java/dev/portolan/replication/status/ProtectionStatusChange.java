@@ -3,6 +3,7 @@ package dev.portolan.replication.status;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.volume.ProtectedApplication.Status;
 import dev.portolan.model.volume.ReplicaStatus;
 import dev.portolan.replication.recovery.GroupDecision;
@@ -68,7 +69,8 @@ public record ProtectionStatusChange(Status before, Status after) {
         if (!replicaMembers(after).equals(replicaMembers(before))) {
             events.add(
                     RecordEvent.normal(
-                            "ReplicasChosen", "replicating to " + replicaMembers(after)));
+                            "ReplicasChosen",
+                            "replicating to " + MessageText.list(replicaMembers(after))));
         }
         if (!after.phase().equals(before.phase())) {
             boolean isWarning = ProtectionPhase.valueOf(after.phase()).isWarning();

@@ -5,6 +5,7 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
@@ -294,7 +295,11 @@ public record ApplicationView(
         boolean isTooSmall =
                 verdict.replicas() == 0 && verdict.fits() >= 0 && verdict.fits() < pods;
         return isTooSmall
-                ? Optional.of("%d of its %d pods fit".formatted(verdict.fits(), pods))
+                ? Optional.of(
+                        "it has room for "
+                                + verdict.fits()
+                                + " of "
+                                + MessageText.count(pods, "pod"))
                 : Optional.empty();
     }
 

@@ -345,7 +345,7 @@ class MistakesIT {
         federation.editPolicy(spec -> spec.put("skipOwners", true));
 
         try {
-            assertThat(awaitPhase("Protecting")).isEqualTo("waiting for a trial restore on [lon]");
+            assertThat(awaitPhase("Protecting")).isEqualTo("waiting for a trial restore on lon");
         } finally {
             storageAnswers.complete(true);
         }

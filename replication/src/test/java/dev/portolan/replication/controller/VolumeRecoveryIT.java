@@ -110,7 +110,7 @@ class VolumeRecoveryIT {
                             federation
                                     .status()
                                     .reason()
-                                    .endsWith("for [accounts] to fail over first"));
+                                    .endsWith("for accounts to fail over first"));
             federation.removeApplication(SHOP, "accounts");
             awaitPrimary(federation, "lon", 2);
         }

@@ -290,6 +290,7 @@ public final class ReplicationTestbed implements AutoCloseable {
                         verdicts,
                         verdicts,
                         Map.of(),
+                        "",
                         ""));
     }
 

@@ -149,7 +149,7 @@ class ReplicationPlannerTest {
                         aCluster("vir"));
         assertThat(selection.replicas()).isEmpty();
         assertThat(selection.shortfall())
-                .startsWith("0 of 1 replicas could be placed: ")
+                .startsWith("0 of 1 replica could be placed: ")
                 .contains("muc shares region aws/eu-central")
                 .contains("lon is not ready")
                 .contains("vir has no default storage class");

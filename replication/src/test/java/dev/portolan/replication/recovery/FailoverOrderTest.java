@@ -24,15 +24,15 @@ class FailoverOrderTest {
     @Test
     void waitsForDependenciesAndHigherPriorities() {
         assertThat(reason(database, 0, cart, reports)).isEmpty();
-        assertThat(reason(cart, 0, database, reports)).contains("at most 120 s for [db]");
-        assertThat(reason(reports, 0, database, cart)).contains("at most 240 s for [db, cart]");
+        assertThat(reason(cart, 0, database, reports)).contains("at most 120 s for db to");
+        assertThat(reason(reports, 0, database, cart)).contains("at most 240 s for db and cart to");
         assertThat(reason(cart, 0, movedDatabase, reports)).isEmpty();
     }
 
     @Test
     void eachWaveGetsItsOwnBoundedTime() {
         assertThat(reason(cart, 120, database, reports)).isEmpty();
-        assertThat(reason(reports, 239, movedDatabase, cart)).contains("for [cart]");
+        assertThat(reason(reports, 239, movedDatabase, cart)).contains("for cart to");
         assertThat(reason(reports, 240, database, cart)).isEmpty();
     }
 

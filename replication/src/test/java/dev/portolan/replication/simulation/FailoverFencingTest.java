@@ -116,7 +116,7 @@ class FailoverFencingTest {
         lease = lease(true, C);
         reconcileAt(0, 600);
         assertThat(grant.epoch()).isEqualTo(FIRST);
-        assertUnverified("through the witnesses [c]");
+        assertUnverified("through 1 witness that does not respond (c)");
     }
 
     @Test

@@ -1,5 +1,9 @@
 package dev.portolan.scheduler.explain;
 
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.policy.ClusterGroup;
+import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.scheduler.filter.ClusterFilter;
 import dev.portolan.scheduler.filter.FilterResult;
 import dev.portolan.scheduler.filter.FilterResults;
@@ -7,7 +11,10 @@ import dev.portolan.scheduler.fleet.SchedulingContext;
 import dev.portolan.scheduler.score.ClusterScorer;
 
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * The filter results and scores of all clusters for one scheduling decision. Clusters are
@@ -77,6 +84,39 @@ public final class ClusterRanking {
         return filterResults;
     }
 
+    /** Returns the reason of the filter that rejected a cluster, or the empty string. */
+    String explainRejection(int cluster) {
+        ClusterFilter filter = filterResults.rejectedBy(cluster);
+        return filter == null ? "" : filter.explainRejection(context, cluster);
+    }
+
+    /**
+     * Returns the policy's rule that leaves a candidate unused whatever its score, if there is one.
+     */
+    Optional<String> explainIdle(int cluster) {
+        PlacementPolicy policy = context.request().policy();
+        MemberCluster member = context.member(cluster);
+        if (isUnweighted(policy.spec().replicas(), member)) {
+            return Optional.of(policy.display() + " gives it no weight");
+        }
+        List<ClusterGroup> groups = policy.spec().clusterGroups();
+        return groups.isEmpty()
+                        || groups.stream().anyMatch(group -> group.clusterAffinity().allows(member))
+                ? Optional.empty()
+                : Optional.of("it is in none of the clusterGroups of " + policy.display());
+    }
+
+    private static boolean isUnweighted(ReplicaRule rule, MemberCluster member) {
+        return rule.mode() == ReplicaRule.Mode.Divide
+                && rule.division().usesWeights()
+                && !rule.weights().isEmpty()
+                && rule.weights().stream()
+                        .filter(weight -> weight.clusters().allows(member))
+                        .findFirst()
+                        .map(weight -> weight.weight() == 0)
+                        .orElse(true);
+    }
+
     /** Returns true if the cluster may take the workload, or already has it and may keep it. */
     public boolean isCandidate(int cluster) {
         FilterResult result = filterResults.get(cluster);
@@ -131,6 +171,20 @@ public final class ClusterRanking {
     public double totalScore(int cluster) {
         int index = Arrays.binarySearch(candidates, cluster);
         return index < 0 ? 0 : totals[index];
+    }
+
+    /** Returns the name of the score that gives one candidate its largest lead over another. */
+    String largestLead(int cluster, int other) {
+        int first = Arrays.binarySearch(candidates, cluster);
+        int second = Arrays.binarySearch(candidates, other);
+        return IntStream.range(0, weights.length)
+                .filter(s -> weights[s] > 0)
+                .boxed()
+                .max(
+                        Comparator.comparingDouble(
+                                s -> weights[s] * (values[s][first] - values[s][second])))
+                .map(s -> scorers.get(s).name())
+                .orElseThrow();
     }
 
     /** Receives each of a candidate's scores that has a positive weight. */

@@ -3,12 +3,12 @@ package dev.portolan.scheduler.explain;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.scheduler.divide.ReplicaAllocation;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
  * The clusters on which assigned replicas have grown beyond the capacity. They keep their earlier
@@ -62,10 +62,11 @@ public final class HeldRequests {
     String describe() {
         return held.isEmpty()
                 ? ""
-                : held.keySet().stream()
-                        .map(cluster -> context.member(cluster).name().value())
-                        .collect(
-                                Collectors.joining(
-                                        ", ", CLAUSE, ", where the earlier ones stay reserved"));
+                : CLAUSE
+                        + MessageText.list(
+                                held.keySet().stream()
+                                        .map(cluster -> context.member(cluster).name())
+                                        .toList())
+                        + ", where the earlier ones stay reserved";
     }
 }

@@ -3,10 +3,9 @@ package dev.portolan.scheduler.explain;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.placement.Plan;
-import dev.portolan.model.policy.ClusterGroup;
-import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.scheduler.divide.ReplicaAllocation;
 import dev.portolan.scheduler.filter.ClusterFilter;
 import dev.portolan.scheduler.filter.FilterResult;
@@ -20,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.SortedMap;
 
 /**
  * Builds the {@link Plan} of a scheduling decision, including its explanations. The summary is
@@ -36,14 +34,12 @@ public final class PlanExplainer {
     private final ReplicaAllocation allocation;
     private final SchedulingContext context;
     private final PlanSummary summary;
-    private final int replicas;
 
     public PlanExplainer(ClusterRanking ranking, ReplicaAllocation allocation) {
         this.ranking = ranking;
         this.allocation = allocation;
         this.context = ranking.context();
         this.summary = new PlanSummary(ranking, allocation);
-        this.replicas = context.request().workload().replicas();
     }
 
     /**
@@ -61,7 +57,7 @@ public final class PlanExplainer {
                             context.request().workload()));
         }
         List<PlacementVerdict> verdicts = new LazyVerdicts();
-        SortedMap<String, Integer> refusals = summary.refusals();
+
         return new Plan(
                 context.request().workload(),
                 context.request().policy(),
@@ -72,8 +68,12 @@ public final class PlanExplainer {
                 isCapacityConstrained() || !requests.isEmpty(),
                 verdicts,
                 new LazyTopVerdicts(verdicts),
-                refusals,
-                summary.describe(clusters, refusals) + requests.describe());
+                summary.refusals(),
+                summary.describe(clusters) + requests.describe(),
+                context.request()
+                        .current()
+                        .map(current -> new MoveCauses(ranking, allocation, current).describe())
+                        .orElse(""));
     }
 
     /** Computes {@link Plan#topVerdicts} on first access. */
@@ -217,87 +217,81 @@ public final class PlanExplainer {
                             : "gets "
                                     + share
                                     + " of "
-                                    + context.demands().replicas(cluster)
+                                    + MessageText.count(
+                                            context.demands().replicas(cluster), "replica")
                                     + describeRequest(cluster)
                                     + describeGrowth(cluster)
                                     + describeFit(cluster)
                                     + describeScore(cluster);
             case KEEP_ONLY ->
-                    "keeps "
-                            + share
-                            + " of its "
-                            + (context.replicasOn(cluster) + context.refusedOn(cluster))
-                            + " and takes no new replicas: "
-                            + explainRejection(cluster);
+                    describeKept(cluster)
+                            + " and takes no new ones, because "
+                            + ranking.explainRejection(cluster);
             case EVICT, FORBID ->
-                    "keeps "
-                            + share
-                            + " of its "
-                            + context.replicasOn(cluster)
-                            + ", which fit nowhere else, although "
-                            + explainRejection(cluster);
+                    describeKept(cluster)
+                            + " for lack of another place, although "
+                            + ranking.explainRejection(cluster);
         };
     }
 
+    private String describeKept(int cluster) {
+        if (!context.demands().hasReplicas()) {
+            return "keeps its copy";
+        }
+        int share = allocation.share(cluster);
+        int before = context.replicasOn(cluster) + context.refusedOn(cluster);
+        return (share == before ? "keeps " : "keeps " + share + " of ")
+                + MessageText.count(before, "replica");
+    }
+
     private String explainNotChosen(int cluster, double lowestChosenScore) {
-        if (ranking.filterResults().get(cluster) != FilterResult.ALLOW) {
-            int current = context.replicasOn(cluster);
-            return (current > 0 ? "its " + current + " leave: " : "") + explainRejection(cluster);
+        if (ranking.filterResults().get(cluster) == FilterResult.ALLOW) {
+            return ranking.explainIdle(cluster)
+                    .orElseGet(() -> explainUnusedCandidate(cluster, lowestChosenScore));
         }
-        if (isUnweighted(cluster)) {
-            return context.request().policy().display() + " gives it no weight";
-        }
+        int current = context.replicasOn(cluster);
+        String rejection = ranking.explainRejection(cluster);
+        return current == 0
+                ? rejection
+                : MoveCauses.departure(current, context.member(cluster).name(), rejection);
+    }
+
+    private String explainUnusedCandidate(int cluster, double lowestChosenScore) {
         if (allocation.blockedByQuota() > 0) {
-            return "held back by " + summary.explainQuota() + describeFit(cluster);
+            return "gets no replicas, because " + summary.explainQuota() + describeFit(cluster);
         }
-        return explainUnusedCandidate(cluster)
+        if (allocation.withheld() > 0) {
+            return summary.explainAllOrNothing() + describeFit(cluster);
+        }
+        String cause =
+                allocation.unplaced() > 0
+                        ? context.request().policy().display()
+                                + " limits the number of clusters or groups, and others have more"
+                                + " capacity"
+                        : "not needed";
+        return cause
                 + describeFit(cluster)
                 + String.format(
                         Locale.ROOT,
-                        "; scores %.1f, the last chosen %.1f",
+                        "; scores %.1f, and the chosen clusters at least %.1f",
                         ranking.totalScore(cluster),
                         lowestChosenScore);
     }
 
-    private String explainUnusedCandidate(int cluster) {
-        PlacementPolicy policy = context.request().policy();
-        List<ClusterGroup> groups = policy.spec().clusterGroups();
-        if (!groups.isEmpty()
-                && groups.stream()
-                        .noneMatch(g -> g.clusterAffinity().allows(context.member(cluster)))) {
-            return "in none of the clusterGroups of " + policy.display();
-        }
-        if (allocation.withheld() > 0) {
-            return "all " + replicas + " replicas are required (allOrNothing)";
-        }
-        return allocation.unplaced() > 0
-                ? policy.display()
-                        + " limits the number of clusters or groups, and others have more capacity"
-                : "not needed";
-    }
-
-    private boolean isUnweighted(int cluster) {
-        ReplicaRule rule = context.request().policy().spec().replicas();
-        return rule.mode() == ReplicaRule.Mode.Divide
-                && rule.division().usesWeights()
-                && !rule.weights().isEmpty()
-                && rule.weights().stream()
-                        .filter(weight -> weight.clusters().allows(context.member(cluster)))
-                        .findFirst()
-                        .map(weight -> weight.weight() == 0)
-                        .orElse(true);
-    }
-
     private String describeFit(int cluster) {
         int fits = context.fit().maxPods(cluster);
-        return fits == Integer.MAX_VALUE ? "" : "; " + fits + " fit";
+        return fits == Integer.MAX_VALUE
+                ? ""
+                : "; has room for " + MessageText.count(fits, "replica");
     }
 
     private String describeRequest(int cluster) {
         ResourceVector pod = context.demands().on(cluster).request();
         return pod.equals(context.request().workload().request())
                 ? ""
-                : ", each requesting " + pod.toResourceList() + " after overrides";
+                : ", each requesting "
+                        + MessageText.list(pod.displayRequests())
+                        + " after overrides";
     }
 
     private String describeGrowth(int cluster) {
@@ -308,11 +302,6 @@ public final class PlanExplainer {
     private String describeScore(int cluster) {
         double total = ranking.totalScore(cluster);
         return total == 0 ? "" : String.format(Locale.ROOT, "; scores %.1f", total);
-    }
-
-    private String explainRejection(int cluster) {
-        @Nullable ClusterFilter filter = ranking.filterResults().rejectedBy(cluster);
-        return filter == null ? "" : filter.explainRejection(context, cluster);
     }
 
     /** Rounds to one decimal, so that measurement jitter does not change the explanation. */

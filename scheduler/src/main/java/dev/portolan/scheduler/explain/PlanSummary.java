@@ -1,77 +1,94 @@
 package dev.portolan.scheduler.explain;
 
+import com.google.common.collect.Lists;
+
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.policy.ReplicaRule;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.scheduler.divide.ReplicaAllocation;
 import dev.portolan.scheduler.filter.ClusterFilter;
 import dev.portolan.scheduler.filter.OverrideFilter;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.StringJoiner;
+import java.util.regex.Pattern;
 
 /** Describes a scheduling decision as a whole, in one sentence. Immutable. */
-final class PlanSummary {
+public final class PlanSummary {
+    private static final Pattern EXCLUSION =
+            Pattern.compile("; \\d+ (cluster is|clusters are) excluded [^;]*");
+
     private final ClusterRanking ranking;
     private final ReplicaAllocation allocation;
     private final SchedulingContext context;
     private final int replicas;
+
+    /** The rejected clusters by filter, except those that keep the workload anyway. */
+    private final Map<ClusterFilter, Integer> exclusions;
 
     PlanSummary(ClusterRanking ranking, ReplicaAllocation allocation) {
         this.ranking = ranking;
         this.allocation = allocation;
         this.context = ranking.context();
         this.replicas = context.request().workload().replicas();
+        this.exclusions = ranking.filterResults().countRejections(c -> !allocation.isChosen(c));
     }
 
-    String describe(List<ClusterReplicas> clusters, SortedMap<String, Integer> refusals) {
-        StringBuilder text = new StringBuilder();
+    /**
+     * Removes the counts of excluded clusters from a summary. They change whenever a member joins.
+     */
+    public static String withoutExclusions(String summary) {
+        return EXCLUSION.matcher(summary).replaceAll("");
+    }
+
+    String describe(List<ClusterReplicas> clusters) {
+        StringJoiner text = new StringJoiner("; ");
         if (allocation.withheld() > 0) {
-            text.append("all ")
-                    .append(replicas)
-                    .append(" replicas are required (allOrNothing), but only ");
-            text.append(allocation.withheld()).append(" can be placed");
+            text.add(
+                    explainAllOrNothing()
+                            + ", but only "
+                            + allocation.withheld()
+                            + " can be placed");
         } else if (clusters.isEmpty()) {
-            text.append(
+            text.add(
                     context.clusterCount() == 0 ? "there are no clusters" : explainUnschedulable());
         } else {
-            text.append(describeMode());
-            String separator = ": ";
-            for (ClusterReplicas share : clusters) {
-                text.append(separator).append(share.cluster());
-                if (context.demands().hasReplicas()) {
-                    text.append(' ').append(share.replicas());
-                }
-                separator = ", ";
-            }
-            separator = "; relies on new nodes for ";
+            text.add(describeShares(clusters));
             for (int c : allocation.chosen()) {
                 if (replicasOnNewNodes(c) > 0) {
-                    text.append(separator)
-                            .append(replicasOnNewNodes(c))
-                            .append(" in ")
-                            .append(context.member(c).name());
-                    separator = ", ";
+                    text.add(
+                            context.member(c).name()
+                                    + " has to add nodes for "
+                                    + MessageText.count(replicasOnNewNodes(c), "replica"));
                 }
             }
             if (allocation.unplaced() > 0) {
-                text.append("; ").append(allocation.unplaced()).append(" unplaced");
+                text.add(
+                        MessageText.count(allocation.unplaced(), "replica is", "replicas are")
+                                + " unplaced");
             }
         }
         if (allocation.blockedByQuota() > 0) {
-            text.append("; ").append(explainQuota());
+            text.add(explainQuota());
         }
-        String separator = "; refused by ";
-        for (var refusal : refusals.entrySet()) {
-            text.append(separator).append(refusal.getKey()).append(": ").append(refusal.getValue());
-            separator = ", ";
-        }
-        firstOverrideFailure().ifPresent(failure -> text.append("; ").append(failure));
+        exclusions.forEach((filter, count) ->
+                text.add(
+                        MessageText.count(count, "cluster is", "clusters are")
+                                + " excluded "
+                                + filter.summarizeRejections(context)));
+        firstOverrideFailure().ifPresent(text::add);
         return text.toString();
+    }
+
+    String explainAllOrNothing() {
+        return (replicas == 1 ? "all" : "all " + replicas)
+                + " replicas are required (allOrNothing)";
     }
 
     /** A member that has a copy reports the failure itself, so it counts only if replicas wait. */
@@ -96,42 +113,44 @@ final class PlanSummary {
         return "fits nowhere";
     }
 
-    /**
-     * Counts the rejected clusters by filter name, except clusters that keep the workload anyway.
-     */
-    SortedMap<String, Integer> refusals() {
-        TreeMap<String, Integer> refusals = new TreeMap<>();
-        ranking.filterResults().addRejectionCounts(refusals);
-        for (int c : allocation.chosen()) {
-            ClusterFilter filter = ranking.filterResults().rejectedBy(c);
-            if (filter != null) {
-                refusals.merge(filter.name(), -1, Integer::sum);
-            }
-        }
-        refusals.values().removeIf(count -> count == 0);
+    /** Returns {@link dev.portolan.model.placement.Plan#refusals}. */
+    Map<String, Integer> refusals() {
+        Map<String, Integer> refusals = new HashMap<>();
+        exclusions.forEach((filter, count) -> refusals.merge(filter.name(), count, Integer::sum));
         return refusals;
+    }
+
+    private String describeShares(List<ClusterReplicas> clusters) {
+        if (!context.demands().hasReplicas()) {
+            return "propagated to "
+                    + MessageText.list(Lists.transform(clusters, ClusterReplicas::cluster));
+        }
+        String count = MessageText.count(replicas, "replica");
+        if (clusters.size() == 1 && clusters.getFirst().replicas() == replicas) {
+            return count + " on " + clusters.getFirst().cluster();
+        }
+        return count
+                + describeMode()
+                + ": "
+                + MessageText.list(
+                        Lists.transform(
+                                clusters, share -> share.replicas() + " on " + share.cluster()));
     }
 
     private String describeMode() {
         ReplicaRule rule = context.request().policy().spec().replicas();
-        if (!context.demands().hasReplicas()) {
-            return "propagated to";
+        if (rule.mode() == ReplicaRule.Mode.Duplicate) {
+            return context.demands().countsDiffer()
+                    ? " for each cluster, unless overridden"
+                    : " for each cluster";
         }
-        String count = replicas + (replicas == 1 ? " replica" : " replicas");
-        return rule.mode() == ReplicaRule.Mode.Duplicate
-                ? count
-                        + (context.demands().countsDiffer()
-                                ? " on each, or as overridden"
-                                : " on each")
-                : count
-                        + ", "
-                        + switch (rule.division()) {
-                            case Weighted -> "divided by weight";
-                            case Capacity -> "divided by free capacity";
-                            case KubeFed -> "divided as in KubeFed";
-                            case Pack -> "packed";
-                            case Even -> "divided evenly";
-                        };
+        return switch (rule.division()) {
+            case Weighted -> ", divided by weight";
+            case Capacity -> ", divided by free capacity";
+            case KubeFed -> ", divided as in KubeFed";
+            case Pack -> ", packed into few clusters";
+            case Even -> ", divided evenly";
+        };
     }
 
     /** Describes the limiting quota and how many of the desired replicas it admits. */

@@ -1,6 +1,7 @@
 package dev.portolan.scheduler.filter;
 
 import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.util.List;
@@ -19,6 +20,11 @@ public final class ApiFilter implements ClusterFilter {
     }
 
     @Override
+    public String summarizeRejections(SchedulingContext context) {
+        return "for not serving a kind that the workload needs";
+    }
+
+    @Override
     public String explainRejection(SchedulingContext context, int cluster) {
         List<String> missing =
                 context.request().workload().apis().stream()
@@ -29,7 +35,7 @@ public final class ApiFilter implements ClusterFilter {
                 + " (Kubernetes \""
                 + context.member(cluster).status().kubernetesVersion()
                 + "\") does not serve "
-                + String.join(", ", missing)
+                + MessageText.list(missing)
                 + "; install the CustomResourceDefinition there, or exclude the cluster in the"
                 + " policy";
     }

@@ -30,6 +30,11 @@ public final class CapacityFilter implements ClusterFilter {
     }
 
     @Override
+    public String summarizeRejections(SchedulingContext context) {
+        return "for lack of capacity";
+    }
+
+    @Override
     public String explainRejection(SchedulingContext context, int cluster) {
         int fits = context.fit().maxPods(cluster);
         return fits == 0

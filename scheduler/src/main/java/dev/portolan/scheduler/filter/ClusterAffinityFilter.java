@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.policy.ClusterAffinity;
 import dev.portolan.model.policy.LabelSelector;
 import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.util.BitSet;
@@ -35,13 +36,18 @@ public final class ClusterAffinityFilter implements ClusterFilter {
     }
 
     @Override
+    public String summarizeRejections(SchedulingContext context) {
+        return "by the policy's clusterAffinity";
+    }
+
+    @Override
     public String explainRejection(SchedulingContext context, int cluster) {
         ClusterAffinity affinity = affinity(context);
         MemberCluster member = context.member(cluster);
         String policy = context.request().policy().display();
         if (!affinity.clusterNames().isEmpty()
                 && !affinity.clusterNames().contains(member.name())) {
-            return policy + " names only " + affinity.clusterNames();
+            return policy + " names only " + MessageText.list(affinity.clusterNames());
         }
         if (affinity.exclude().contains(member.name())) {
             return policy + " excludes " + member.name();
@@ -50,24 +56,27 @@ public final class ClusterAffinityFilter implements ClusterFilter {
                 .map(selector -> selector.matches(member.labels()))
                 .orElse(true)) {
             return policy
-                    + " requires labels "
+                    + " requires the labels "
                     + affinity.labelSelector().map(LabelSelector::display).orElse("")
-                    + ", "
+                    + ", but "
                     + member.name()
                     + " has "
-                    + member.labels();
+                    + MessageText.pairs(member.labels());
         }
         return policy
                 + " requires "
                 + affinity.fieldSelector().map(LabelSelector::display).orElse("")
-                + ", "
+                + ", but "
                 + member.name()
-                + " is in provider \""
+                + " has the provider \""
                 + member.spec().provider()
-                + "\", region \""
+                + "\", the region \""
                 + member.spec().region()
-                + "\", zones "
-                + member.spec().zones();
+                + "\" and "
+                + MessageText.count(member.spec().zones().size(), "zone")
+                + (member.spec().zones().isEmpty()
+                        ? ""
+                        : ": " + MessageText.list(member.spec().zones()));
     }
 
     private static ClusterAffinity affinity(SchedulingContext context) {

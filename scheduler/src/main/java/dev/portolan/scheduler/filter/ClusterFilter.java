@@ -19,10 +19,16 @@ public interface ClusterFilter {
     void apply(SchedulingContext context, FilterResults results);
 
     /**
-     * Explains a rejection to the manifest's author, with the cluster's numbers. Called only for
-     * rejected clusters.
+     * Explains a rejection to the manifest's author, with the cluster's numbers, in a clause that
+     * can follow "because". Called only for rejected clusters.
      */
     String explainRejection(SchedulingContext context, int cluster);
+
+    /**
+     * Returns the words that complete "3 clusters are excluded", such as {@code for lack of
+     * capacity}. They must suit any number, and contain no semicolon.
+     */
+    String summarizeRejections(SchedulingContext context);
 
     /**
      * Returns a reason for waiting that is independent of any one cluster, or the empty string.

@@ -5,8 +5,10 @@ import dev.portolan.scheduler.fleet.SchedulingContext;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
 
 /**
  * The combined filter results of all clusters in one decision. On a cluster that has the workload,
@@ -66,18 +68,20 @@ public final class FilterResults {
         return rejectingFilter[cluster] == NO_FILTER ? null : filters.get(rejectingFilter[cluster]);
     }
 
-    /** Adds the number of rejected clusters to the map, by filter name. */
-    public void addRejectionCounts(Map<String, Integer> refusals) {
+    /** Counts the rejected clusters that match, by filter, in the order of the filters. */
+    public Map<ClusterFilter, Integer> countRejections(IntPredicate isCounted) {
         int[] counts = new int[filters.size()];
-        for (byte filter : rejectingFilter) {
-            if (filter != NO_FILTER) {
-                counts[filter]++;
+        for (int c = 0; c < rejectingFilter.length; c++) {
+            if (rejectingFilter[c] != NO_FILTER && isCounted.test(c)) {
+                counts[rejectingFilter[c]]++;
             }
         }
+        Map<ClusterFilter, Integer> rejections = new LinkedHashMap<>();
         for (int i = 0; i < counts.length; i++) {
             if (counts[i] > 0) {
-                refusals.merge(filters.get(i).name(), counts[i], Integer::sum);
+                rejections.put(filters.get(i), counts[i]);
             }
         }
+        return rejections;
     }
 }

@@ -33,6 +33,11 @@ public final class LatencyFilter implements ClusterFilter {
     }
 
     @Override
+    public String summarizeRejections(SchedulingContext context) {
+        return "for being too far from the clients";
+    }
+
+    @Override
     public String explainRejection(SchedulingContext context, int cluster) {
         Optional<Double> maxMillis = context.request().policy().spec().latency().maximumMillis();
         return String.format(

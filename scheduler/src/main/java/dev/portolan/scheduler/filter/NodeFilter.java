@@ -44,6 +44,11 @@ public final class NodeFilter implements ClusterFilter {
     }
 
     @Override
+    public String summarizeRejections(SchedulingContext context) {
+        return "for lack of a node that the pods may run on";
+    }
+
+    @Override
     public String explainRejection(SchedulingContext context, int cluster) {
         NodeConstraints constraints = context.demands().on(cluster).nodeConstraints();
         ClusterName name = context.member(cluster).name();

@@ -23,6 +23,11 @@ public final class OverrideFilter implements ClusterFilter {
     }
 
     @Override
+    public String summarizeRejections(SchedulingContext context) {
+        return "because an override fails there";
+    }
+
+    @Override
     public String explainRejection(SchedulingContext context, int cluster) {
         return context.demands().on(cluster).failure().orElseThrow();
     }

@@ -2,6 +2,7 @@ package dev.portolan.scheduler.filter;
 
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.util.Optional;
@@ -25,6 +26,11 @@ public final class PendingFilter implements ClusterFilter {
     }
 
     @Override
+    public String summarizeRejections(SchedulingContext context) {
+        return "because pods do not start there";
+    }
+
+    @Override
     public String explainRejection(SchedulingContext context, int cluster) {
         return statusOn(context, cluster).map(PendingFilter::describe).orElse("");
     }
@@ -35,8 +41,8 @@ public final class PendingFilter implements ClusterFilter {
                     + " refuses its pods: "
                     + clusterStatus.refusal().get().message();
         }
-        return clusterStatus.pending()
-                + " of its pods have been pending on "
+        return MessageText.count(clusterStatus.pending(), "pod has", "pods have")
+                + " been pending on "
                 + clusterStatus.cluster()
                 + " since "
                 + clusterStatus.pendingSince().map(Object::toString).orElse("long ago");

@@ -44,6 +44,11 @@ public final class PermissionFilter implements ClusterFilter {
     }
 
     @Override
+    public String summarizeRejections(SchedulingContext context) {
+        return "because the policy's author has no permission to place there";
+    }
+
+    @Override
     public String explainRejection(SchedulingContext context, int cluster) {
         return denial(context, context.member(cluster).name().value());
     }

@@ -28,6 +28,11 @@ public final class PluginFilter implements ClusterFilter {
     }
 
     @Override
+    public String summarizeRejections(SchedulingContext context) {
+        return "by a placement plugin";
+    }
+
+    @Override
     public String explainRejection(SchedulingContext context, int cluster) {
         return context.request().pluginResponses().stream()
                 .flatMap(response ->

@@ -49,14 +49,19 @@ public final class PrimaryVolumeFilter implements ClusterFilter {
     }
 
     @Override
+    public String summarizeRejections(SchedulingContext context) {
+        return "because " + describePrimary(context);
+    }
+
+    @Override
     public String explainRejection(SchedulingContext context, int cluster) {
+        return describePrimary(context);
+    }
+
+    private static String describePrimary(SchedulingContext context) {
         return primary(context)
-                .map(volume ->
-                        "its protected volumes are writable only at their primary on "
-                                + volume.cluster())
-                .orElse(
-                        "its protected volumes have no primary; the workload cannot move until one"
-                                + " is promoted");
+                .map(volume -> "the protected volumes are writable only on " + volume.cluster())
+                .orElse("the protected volumes have no primary yet");
     }
 
     private static Optional<VolumeLocation> primary(SchedulingContext context) {

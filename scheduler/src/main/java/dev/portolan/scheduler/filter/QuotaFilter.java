@@ -26,6 +26,11 @@ public final class QuotaFilter implements ClusterFilter {
     }
 
     @Override
+    public String summarizeRejections(SchedulingContext context) {
+        return "by a quota";
+    }
+
+    @Override
     public String explainRejection(SchedulingContext context, int cluster) {
         return context.quota().explainLimitOn(cluster, context.demands().replicas(cluster));
     }

@@ -30,6 +30,11 @@ public final class ReadinessFilter implements ClusterFilter {
     }
 
     @Override
+    public String summarizeRejections(SchedulingContext context) {
+        return "for not being ready";
+    }
+
+    @Override
     public String explainRejection(SchedulingContext context, int cluster) {
         MemberCluster member = context.member(cluster);
         Optional<Instant> since = member.notReadySince();

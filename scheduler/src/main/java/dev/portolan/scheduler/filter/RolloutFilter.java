@@ -25,6 +25,11 @@ public final class RolloutFilter implements ClusterFilter {
     }
 
     @Override
+    public String summarizeRejections(SchedulingContext context) {
+        return "for running a version that has not passed all waves";
+    }
+
+    @Override
     public String explainRejection(SchedulingContext context, int cluster) {
         return context.member(cluster).name() + " runs a version that has not passed all waves";
     }

@@ -29,6 +29,11 @@ public final class StartedJobFilter implements ClusterFilter {
     }
 
     @Override
+    public String summarizeRejections(SchedulingContext context) {
+        return "because the work has started elsewhere";
+    }
+
+    @Override
     public String explainRejection(SchedulingContext context, int cluster) {
         String kind = context.request().workload().ref().kind();
         return startedOn(context)

@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberStorageClass;
 import dev.portolan.model.placement.VolumeLocation;
 import dev.portolan.model.policy.VolumeAffinity;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.workload.VolumeRequirement;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
@@ -61,6 +62,11 @@ public final class StorageClassFilter implements ClusterFilter {
     }
 
     @Override
+    public String summarizeRejections(SchedulingContext context) {
+        return "for lack of suitable storage";
+    }
+
+    @Override
     public String explainRejection(SchedulingContext context, int cluster) {
         MemberCluster member = context.member(cluster);
         for (VolumeRequirement volume : context.request().workload().volumes()) {
@@ -76,20 +82,24 @@ public final class StorageClassFilter implements ClusterFilter {
                 return subject
                         + " needs storage class "
                         + volume.storageClass()
-                        + "; "
-                        + describeClasses(member);
+                        + describeClasses(member, volume.storageClass());
             }
             if (offer.get().free().compareTo(volume.size()) < 0) {
                 String need = subject + " needs " + volume.size();
                 String storage = "storage class " + offer.get().name() + " of " + member.name();
-                return need + ", " + storage + " has " + offer.get().free() + " free";
+                return need + ", but " + storage + " has " + offer.get().free() + " free";
             }
         }
         return "";
     }
 
-    private static String describeClasses(MemberCluster member) {
+    private static String describeClasses(MemberCluster member, String wanted) {
         var offered = member.status().storage().stream().map(MemberStorageClass::name).toList();
-        return member.name() + " maps " + member.spec().storageClasses() + " and offers " + offered;
+        String mapped = member.spec().storageClasses().get(wanted);
+        return (mapped == null ? "" : ", which maps to " + mapped)
+                + ", but "
+                + member.name()
+                + " offers "
+                + MessageText.list(offered);
     }
 }

@@ -22,6 +22,11 @@ public final class SuspensionFilter implements ClusterFilter {
     }
 
     @Override
+    public String summarizeRejections(SchedulingContext context) {
+        return "for being suspended";
+    }
+
+    @Override
     public String explainRejection(SchedulingContext context, int cluster) {
         return "propagation to " + context.member(cluster).name() + " is suspended";
     }

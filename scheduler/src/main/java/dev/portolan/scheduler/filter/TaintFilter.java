@@ -31,6 +31,11 @@ public final class TaintFilter implements ClusterFilter {
     }
 
     @Override
+    public String summarizeRejections(SchedulingContext context) {
+        return "by a taint that the policy does not tolerate";
+    }
+
+    @Override
     public String explainRejection(SchedulingContext context, int cluster) {
         return strictestUntolerated(context, cluster)
                 .map(taint ->

@@ -5,6 +5,7 @@ import dev.portolan.model.placement.ClaimLocations;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
@@ -87,6 +88,11 @@ public final class VolumeAffinityFilter implements ClusterFilter {
     }
 
     @Override
+    public String summarizeRejections(SchedulingContext context) {
+        return "because the volumes are elsewhere";
+    }
+
+    @Override
     public String explainRejection(SchedulingContext context, int cluster) {
         return "%s, and it would start without them on %s (volumeAffinity: None in the policy allows that for unprotected volumes)"
                 .formatted(waitReason(context), context.member(cluster).name());
@@ -97,19 +103,23 @@ public final class VolumeAffinityFilter implements ClusterFilter {
         ClaimLocations claims = context.request().claims();
         if (!claims.unlisted().isEmpty()) {
             return "its volumes may be on %s, where there are too many claims to list"
-                    .formatted(new TreeSet<>(claims.unlisted()));
+                    .formatted(MessageText.list(new TreeSet<>(claims.unlisted())));
         }
         Set<ClusterName> pinned = context.request().pinnedByVolumes().keySet();
         List<String> locations = new ArrayList<>();
         if (!pinned.isEmpty()) {
-            locations.add(pinned.toString());
+            locations.add("its volumes are on " + MessageText.list(pinned));
         }
         new TreeMap<>(claims.shared())
                 .forEach((claim, clusters) -> {
                     if (pinned.isEmpty() || !clusters.containsAll(pinned)) {
-                        locations.add(new TreeSet<>(clusters) + " (claim " + claim + ")");
+                        locations.add(
+                                "its claim "
+                                        + claim
+                                        + " is on "
+                                        + MessageText.list(new TreeSet<>(clusters)));
                     }
                 });
-        return "its volumes are on " + String.join(" and ", locations);
+        return String.join(", ", locations);
     }
 }

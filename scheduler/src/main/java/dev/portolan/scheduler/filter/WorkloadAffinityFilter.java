@@ -94,6 +94,11 @@ public final class WorkloadAffinityFilter implements ClusterFilter {
     }
 
     @Override
+    public String summarizeRejections(SchedulingContext context) {
+        return "by the policy's workloadAffinity";
+    }
+
+    @Override
     public String explainRejection(SchedulingContext context, int cluster) {
         List<WorkloadAffinityTerm> terms = terms(context);
         WorkloadAffinityTerm unmetTerm =

@@ -44,6 +44,11 @@ public final class WorkloadAntiAffinityFilter implements ClusterFilter {
     }
 
     @Override
+    public String summarizeRejections(SchedulingContext context) {
+        return "by an anti-affinity between workloads";
+    }
+
+    @Override
     public String explainRejection(SchedulingContext context, int cluster) {
         Optional<String> avoided =
                 avoided(context)

@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.RelatedWorkload;
 import dev.portolan.model.policy.SpreadRule;
 import dev.portolan.model.policy.WorkloadAffinityTerm;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.workload.WorkloadRef;
 
@@ -11,7 +12,6 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;
-import java.util.stream.Collectors;
 
 /**
  * The failure domains occupied by neighbours: other workloads that affinity or anti-affinity
@@ -92,19 +92,15 @@ public record NeighbourLocations(
             return Optional.empty();
         }
         RelatedWorkload first = neighbours.getFirst();
-        String listed =
-                first.clusters().stream()
-                        .limit(MAX_LISTED_CLUSTERS)
-                        .map(ClusterName::value)
-                        .collect(Collectors.joining(", "));
-        int unlisted = first.clusters().size() - MAX_LISTED_CLUSTERS;
-        String more = unlisted > 0 ? " and " + unlisted + " more" : "";
-        return Optional.of(displayName(first.workload()) + " runs on " + listed + more);
+        return Optional.of(
+                displayName(first.workload())
+                        + " runs on "
+                        + MessageText.list(first.clusters(), MAX_LISTED_CLUSTERS));
     }
 
     private String displayName(WorkloadRef workload) {
         return workload.namespace().equals(context.request().workload().ref().namespace())
                 ? workload.toString()
-                : workload + " of " + workload.namespace();
+                : workload + " of namespace " + workload.namespace();
     }
 }

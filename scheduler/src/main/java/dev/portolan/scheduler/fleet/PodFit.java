@@ -3,6 +3,7 @@ package dev.portolan.scheduler.fleet;
 import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.placement.ReservedCapacity;
 import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.scheduler.fleet.WorkloadFit.ScarcestResource;
 
 import java.util.Arrays;
@@ -218,8 +219,8 @@ final class PodFit {
         return describeMissingResource(cluster)
                 + (eligible == all
                         ? ""
-                        : " (labels and taints allow the pod on %d of its %d nodes)"
-                                .formatted(eligible, all));
+                        : " (labels and taints allow the pod on %d of its %s)"
+                                .formatted(eligible, MessageText.count(all, "node")));
     }
 
     FleetCapacity capacity() {
@@ -235,9 +236,9 @@ final class PodFit {
         ResourceVector total = free(cluster);
         String scarce = pod.firstInsufficientResource(total);
         if (!scarce.isEmpty()) {
-            return "needs "
+            return "a pod needs "
                     + formatAmount(pod, scarce)
-                    + ", "
+                    + ", but "
                     + name
                     + " has "
                     + formatAmount(total, scarce)
@@ -249,20 +250,22 @@ final class PodFit {
         }
         String exceeded = pod.firstInsufficientResource(largest);
         return exceeded.isEmpty()
-                ? "needs "
-                        + pod.toResourceList()
-                        + " on one node; no node of "
+                ? "a pod needs "
+                        + MessageText.list(pod.displayRequests())
+                        + " on one node, but no node of "
                         + name
                         + " has all of it free at once"
-                : "needs "
+                : "a pod needs "
                         + formatAmount(pod, exceeded)
-                        + ", the largest free node of "
+                        + ", but the largest free node of "
                         + name
                         + " has "
                         + formatAmount(largest, exceeded);
     }
 
     private static String formatAmount(ResourceVector vector, String resource) {
-        return vector.display(resource) + " " + resource;
+        return resource.equals("pods")
+                ? MessageText.count(vector.pods(), "pod slot")
+                : vector.display(resource) + " " + resource;
     }
 }

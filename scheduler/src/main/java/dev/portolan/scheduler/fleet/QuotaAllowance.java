@@ -3,6 +3,7 @@ package dev.portolan.scheduler.fleet;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.policy.QuotaLimit;
 import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.MessageText;
 
 import org.jspecify.annotations.Nullable;
 
@@ -149,10 +150,7 @@ public final class QuotaAllowance {
 
     private static String describe(QuotaLimit limit, ResourceVector asked, int fits) {
         return limit.rejectionMessage(asked)
-                + ", fits "
-                + fits
-                + " of "
-                + asked.pods()
-                + (asked.pods() == 1 ? " replica" : " replicas");
+                + ", so it admits "
+                + (fits == 0 ? "none" : "only " + MessageText.count(fits, "replica"));
     }
 }

@@ -59,7 +59,7 @@ public final class WeightedLatencies {
                 : millisText
                         + String.format(
                                 Locale.ROOT,
-                                " (%.0f ms assumed for %.0f%%, not measured)",
+                                " (assuming %.0f ms for the %.0f%% that are not measured)",
                                 ASSUMED_MILLIS,
                                 100 * (1 - measuredWeights[cluster] / totalWeight));
     }

@@ -2,6 +2,7 @@ package dev.portolan.scheduler.score;
 
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.policy.LatencyRule;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 import dev.portolan.scheduler.fleet.WeightedLatencies;
 
@@ -37,8 +38,10 @@ public final class ClientLatencyScorer implements ClusterScorer {
     public String explain(SchedulingContext context, int cluster) {
         return clientLatencies(context).describe(cluster)
                 + " to "
-                + clients(context.request()).size()
-                + " declared clients, weighted mean";
+                + MessageText.count(
+                        clients(context.request()).size(),
+                        "declared client",
+                        "declared clients (weighted mean)");
     }
 
     private static List<LatencyRule.Client> clients(PlacementRequest request) {

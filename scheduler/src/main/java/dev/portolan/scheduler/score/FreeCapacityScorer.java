@@ -4,6 +4,7 @@ import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.policy.SpreadRule;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 import dev.portolan.scheduler.fleet.WorkloadFit;
 
@@ -60,10 +61,10 @@ public final class FreeCapacityScorer implements ClusterScorer {
         WorkloadFit.ScarcestResource scarcest = context.fit().scarcestAfter(cluster, pods);
         return String.format(
                 Locale.ROOT,
-                "%.0f%% of %s free after %d pods",
+                "%.0f%% of its capacity for %s stays free with %s",
                 scarcest.percent(),
                 scarcest.resource(),
-                pods);
+                MessageText.count(pods, "pod"));
     }
 
     private static int expectedPods(SchedulingContext context, int cluster) {

@@ -62,7 +62,10 @@ public final class PluginScorer implements ClusterScorer {
                                 + " "
                                 + response.forCluster(context.member(cluster).name())
                                         .map(verdict ->
-                                                String.format(Locale.ROOT, "%.0f", verdict.score()))
+                                                String.format(
+                                                        Locale.ROOT,
+                                                        "gave the score %.0f",
+                                                        verdict.score()))
                                         .orElse("gave no score")
                                 + (response.fault().isEmpty()
                                         ? ""

@@ -1,6 +1,7 @@
 package dev.portolan.scheduler.score;
 
 import dev.portolan.model.placement.PlacementRequest;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
 /**
@@ -34,7 +35,7 @@ public final class StabilityScorer implements ClusterScorer {
     @Override
     public String explain(SchedulingContext context, int cluster) {
         return context.isAssignedTo(cluster)
-                ? "holds " + context.replicasOn(cluster) + " replicas"
+                ? "holds " + MessageText.count(context.replicasOn(cluster), "replica")
                 : "holds no replicas";
     }
 }

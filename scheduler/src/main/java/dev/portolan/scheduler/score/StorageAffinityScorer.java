@@ -53,16 +53,21 @@ public final class StorageAffinityScorer implements ClusterScorer {
     public String explain(SchedulingContext context, int cluster) {
         return copyOn(context, cluster)
                 .map(StorageAffinityScorer::describe)
-                .orElse("no copy of its volumes");
+                .orElse("has no copy of the volumes");
     }
 
     private static String describe(VolumeLocation volume) {
         if (volume.primary()) {
-            return "primary of its volumes";
+            return "is the primary of the volumes";
         }
         String lag = volume.lag().map(StorageAffinityScorer::seconds).orElse("an unknown time");
         String state = volume.verified() ? "verified" : "not verified";
-        return "replica " + lag + " behind, RPO " + seconds(volume.rpo()) + ", " + state;
+        return "its copy of the volumes is "
+                + state
+                + ", and "
+                + lag
+                + " behind; the RPO is "
+                + seconds(volume.rpo());
     }
 
     private static String seconds(Duration duration) {

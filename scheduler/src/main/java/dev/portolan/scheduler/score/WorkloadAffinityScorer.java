@@ -59,11 +59,13 @@ public final class WorkloadAffinityScorer implements ClusterScorer {
                     return locations
                                     .describeColocated(cluster)
                                     .orElseGet(() ->
-                                            "no "
+                                            "no workload with "
                                                     + term.preference().term().display()
-                                                    + " "
+                                                    + " runs "
                                                     + locations.describeDomain(cluster))
-                            + (term.isAffinity() ? " (wanted, " : " (unwanted, ")
+                            + (term.isAffinity()
+                                    ? " (affinity of weight "
+                                    : " (anti-affinity of weight ")
                             + term.weight()
                             + ")";
                 })

@@ -36,7 +36,7 @@ final class FilterTableTest {
                         aCluster("fra"),
                         web().requestWith(aPolicy("p").onClusters("lon")),
                         FilterResult.EVICT,
-                        "PlacementPolicy shop/p names only [lon]"),
+                        "PlacementPolicy shop/p names only lon"),
                 row(
                         new ClusterAffinityFilter(),
                         aCluster("fra"),
@@ -89,7 +89,7 @@ final class FilterTableTest {
                         aCluster("fra"),
                         web().withPrimaryOn("lon").requestWith(aPolicy("p")),
                         FilterResult.FORBID,
-                        "its protected volumes are writable only at their primary on lon"),
+                        "the protected volumes are writable only on lon"),
                 row(
                         new ApiFilter(),
                         aCluster("fra").withoutApi("apps/v1/Deployment"),
@@ -105,13 +105,13 @@ final class FilterTableTest {
                                 .mounting("data", "fast", "8Gi")
                                 .requestWith(aPolicy("p")),
                         FilterResult.KEEP_ONLY,
-                        "volume data needs storage class fast; fra maps {} and offers []"),
+                        "volume data needs storage class fast, but fra offers none"),
                 row(
                         new StorageClassFilter(),
                         aCluster("fra").withMemberStorageClass("gp3", true, Bytes.ofGibi(4)),
                         aStatefulSet("db").mounting("data", "", "8Gi").requestWith(aPolicy("p")),
                         FilterResult.KEEP_ONLY,
-                        "volume data needs 8Gi, storage class gp3 of fra has 4Gi free"),
+                        "volume data needs 8Gi, but storage class gp3 of fra has 4Gi free"),
                 row(
                         new StorageClassFilter(),
                         aCluster("fra").withStorageClass("fast", "gp3"),
@@ -147,7 +147,7 @@ final class FilterTableTest {
                         aCluster("fra").withFreeCpu(2, 16, 2500),
                         aDeployment("web").requesting("4", "1Gi").requestWith(aPolicy("p")),
                         FilterResult.KEEP_ONLY,
-                        "needs 4 cpu, the largest free node of fra has 2500m cpu"));
+                        "a pod needs 4 cpu, but the largest free node of fra has 2500m cpu"));
     }
 
     @ParameterizedTest

@@ -128,7 +128,7 @@ final class WorkloadAffinityTableTest {
                         aDeployment("web").placedOn("fra", 1),
                         policy().withAffinity("web", "cluster").onClusters("dub", "lon"),
                         "dub allow, fra evict, lon allow",
-                        "PlacementPolicy shop/p names only [dub, lon]"),
+                        "PlacementPolicy shop/p names only dub and lon"),
                 row(
                         "stays bound to a workload that another policy keeps in place",
                         fleet().withWorkload(
@@ -136,7 +136,7 @@ final class WorkloadAffinityTableTest {
                         aDeployment("web"),
                         policy().withAffinity("web", "cluster").onClusters("dub", "lon"),
                         "dub evict, fra evict, lon evict",
-                        "PlacementPolicy shop/p names only [dub, lon]"),
+                        "PlacementPolicy shop/p names only dub and lon"),
                 row(
                         "affinity does not apply to an object without pods",
                         fleet(),

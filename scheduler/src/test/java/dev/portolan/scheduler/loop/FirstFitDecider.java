@@ -56,7 +56,8 @@ public final class FirstFitDecider implements PlacementDecider {
                 List.of(),
                 List.of(),
                 Map.of(),
-                target.map(name -> "goes to " + name).orElse("fits nowhere"));
+                target.map(name -> "goes to " + name).orElse("fits nowhere"),
+                "");
     }
 
     private static Optional<ClusterName> currentCluster(

@@ -79,10 +79,11 @@ final class NodeGroupsTest {
     void explainsWhichReplicasRelyOnNewNodes() {
         harness.with(dividing(Division.Capacity)).apply(deployment("web", 11, "1"));
 
-        assertThat(status().reason()).endsWith("; relies on new nodes for 3 in auto");
+        assertThat(status().reason()).endsWith("; auto has to add nodes for 3 replicas");
         assertThat(status().verdicts().getLast().reason())
                 .startsWith(
-                        "gets 5 of 11, 3 of them on nodes that its autoscaler has to add; 10 fit");
+                        "gets 5 of 11 replicas, 3 of them on nodes that its autoscaler has to add;"
+                            + " has room for 10 replicas");
     }
 
     @Test
@@ -159,7 +160,7 @@ final class NodeGroupsTest {
                 .satisfies(change -> {
                     assertThat(change.after())
                             .containsExactly(new ClusterReplicas(new ClusterName("auto"), 6));
-                    assertThat(change.reason()).contains("relies on new nodes for 4 in auto");
+                    assertThat(change.reason()).contains("auto has to add nodes for 4 replicas");
                 });
     }
 

@@ -60,8 +60,8 @@ final class OverriddenDemandTest {
                 .allMatch(share -> share.request().isEmpty());
         assertThat(explain().verdicts().getLast().reason())
                 .startsWith(
-                        "gets 2 of 8, each requesting {cpu=3, memory=64Mi, pods=1} after overrides;"
-                                + " 2 fit");
+                        "gets 2 of 8 replicas, each requesting 3 cpu and 64Mi memory after"
+                            + " overrides; has room for 2 replicas");
 
         harness.with(aPolicy("other").selecting("apps/v1", "Deployment", "other").onClusters("lon"))
                 .apply(deployment("other", 5, "1"));
@@ -150,7 +150,7 @@ final class OverriddenDemandTest {
 
         assertThat(countsWith(3, 5)).isEqualTo("{fra=3, lon=5} of 3, 0 unplaced");
         assertThat(web().status().reason())
-                .isEqualTo("3 replicas on each, or as overridden: fra 3, lon 5");
+                .isEqualTo("3 replicas for each cluster, unless overridden: 3 on fra and 5 on lon");
         assertThat(countsWith(3, 9)).isEqualTo("{fra=3, lon=8} of 3, 1 unplaced");
         assertThat(countsWith(2, 0)).isEqualTo("{fra=2, lon=0} of 2, 0 unplaced");
         assertThat(countsWith(0, 0)).isEqualTo("{fra=0, lon=0} of 0, 0 unplaced");
@@ -204,8 +204,8 @@ final class OverriddenDemandTest {
         assertThat(harness.replicasByCluster(WEB)).hasToString("{fra=6, lon=2}");
         assertThat(explain().verdicts().getLast().reason())
                 .startsWith(
-                        "keeps 2 of its 2 and takes no new replicas: override \"broken\" fails for"
-                                + " member lon: ");
+                        "keeps 2 replicas and takes no new ones, because override \"broken\" fails"
+                            + " for member lon: ");
         assertThat(harness.replicasByCluster("new-deployment")).hasToString("{fra=2}");
         assertThat(harness.findPlacement("new-deployment").orElseThrow().status().reason())
                 .contains("override \"broken\" fails for member lon: ");
@@ -290,7 +290,7 @@ final class OverriddenDemandTest {
 
         assertThat(harness.replicasByCluster(WEB)).hasToString("{fra=3, lon=3}");
         assertThat(web().status().reason())
-                .contains("0 of 9 cpu used by others, 12 asked for, fits 6 of 8 replicas");
+                .contains("allows 9 cpu, but 8 replicas ask for 12, so it admits only 6 replicas");
     }
 
     @Test
@@ -328,13 +328,14 @@ final class OverriddenDemandTest {
                                         List.of(new WhatIf.ClusterDrained(new ClusterName("fra"))))
                                 .changes())
                 .singleElement()
-                .satisfies(change -> assertThat(change.reason()).contains("fra 2, lon 4"));
+                .satisfies(change -> assertThat(change.reason()).contains("2 on fra and 4 on lon"));
         assertThat(harness.preview(deployment("web", 20, "1")))
                 .isInstanceOfSatisfying(
                         PlacementPreview.Planned.class,
                         planned ->
                                 assertThat(planned.plan().reason())
-                                        .contains("fra 8, lon 4; 8 unplaced"));
+                                        .contains(
+                                                "8 on fra and 4 on lon; 8 replicas are unplaced"));
     }
 
     @Test

@@ -67,7 +67,8 @@ final class QuotaEnforcementTest {
                     List.of(),
                     List.of(),
                     Map.of(),
-                    reason);
+                    reason,
+                    "");
         }
     }
 
@@ -78,7 +79,7 @@ final class QuotaEnforcementTest {
         assertThat(harness.findPlacement("web-deployment").orElseThrow().status())
                 .returns(2, status -> status.unplaced())
                 .returns(
-                        "quota team of namespace shop: 0 of 4 cpu used by others, 6 asked for",
+                        "quota team of namespace shop allows 4 cpu, but 6 replicas ask for 6",
                         status -> status.reason());
 
         harness.apply(quota("5"));

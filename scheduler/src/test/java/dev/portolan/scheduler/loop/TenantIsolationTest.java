@@ -187,7 +187,8 @@ final class TenantIsolationTest {
                                         List.of(),
                                         List.of(),
                                         Map.of(),
-                                        "no room")
+                                        "no room",
+                                        "")
                                 : decider.decide(fleet, request, now);
 
         SchedulingLoopHarness successor =

@@ -34,22 +34,23 @@ final class WorkloadAffinityScorerTest {
                 Arguments.of(
                         aPolicy("p").withPreferredAffinity(80, "cache", "cluster"),
                         new double[] {0, 100, 0},
-                        "deployment/cache runs on fra (wanted, 80)"),
+                        "deployment/cache runs on fra (affinity of weight 80)"),
                 Arguments.of(
                         aPolicy("p").withPreferredAntiAffinity(50, "batch", "region"),
                         new double[] {0, 100, 0},
-                        "no app=batch in the same region as fra (unwanted, 50)"),
+                        "no workload with app=batch runs in the same region as fra (anti-affinity"
+                            + " of weight 50)"),
                 Arguments.of(
                         aPolicy("p")
                                 .withPreferredAffinity(30, "batch", "cluster")
                                 .withPreferredAntiAffinity(10, "cache", "cluster"),
                         new double[] {25, 0, 100},
-                        "no app=batch on fra (wanted, 30); deployment/cache runs on fra (unwanted,"
-                                + " 10)"),
+                        "no workload with app=batch runs on fra (affinity of weight 30);"
+                            + " deployment/cache runs on fra (anti-affinity of weight 10)"),
                 Arguments.of(
                         aPolicy("p").withPreferredAffinity(80, "nobody", "cluster"),
                         new double[] {0, 0, 0},
-                        "no app=nobody on fra (wanted, 80)"));
+                        "no workload with app=nobody runs on fra (affinity of weight 80)"));
     }
 
     @ParameterizedTest

@@ -12,6 +12,7 @@ import dev.portolan.model.placement.Plan;
 import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.Toleration;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.Revision;
@@ -129,7 +130,7 @@ public final class CommitBuilder {
         Optional<StoredObject> stored = cache.get(key);
         String reason =
                 "stopped because no policy selects the workload; its volumes remain on "
-                        + current.replicasWithVolumes().keySet();
+                        + MessageText.list(current.replicasWithVolumes().keySet());
         PlacementRenderer.Rendered next =
                 PlacementRenderer.stopped(stored.orElseThrow(), reason, now);
         return Optional.of(
@@ -189,14 +190,15 @@ public final class CommitBuilder {
 
     private static String describeVictims(
             PreemptionPlanner.PreemptionResult result, Namespace viewer) {
-        return result.victims().stream()
-                .map(victim ->
-                        victim.replicas()
-                                + " of "
-                                + nameVisibleTo(viewer, victim.placement().workload())
-                                + " on "
-                                + victim.cluster())
-                .collect(Collectors.joining(", "));
+        return MessageText.list(
+                result.victims().stream()
+                        .map(victim ->
+                                MessageText.count(victim.replicas(), "replica")
+                                        + " of "
+                                        + nameVisibleTo(viewer, victim.placement().workload())
+                                        + " on "
+                                        + victim.cluster())
+                        .toList());
     }
 
     /** Hides the names of other tenants' workloads from events and statuses. */
@@ -227,10 +229,16 @@ public final class CommitBuilder {
                         .filter(share -> share.replicas() > 0)
                         .toList();
         String reason =
-                victims.stream()
-                                .map(victim ->
-                                        victim.replicas() + " preempted on " + victim.cluster())
-                                .collect(Collectors.joining(", "))
+                MessageText.list(
+                                victims.stream()
+                                        .map(victim ->
+                                                MessageText.count(
+                                                                victim.replicas(),
+                                                                "replica was",
+                                                                "replicas were")
+                                                        + " preempted on "
+                                                        + victim.cluster())
+                                        .toList())
                         + " by "
                         + nameVisibleTo(placement.namespace(), preemptor.ref())
                         + ", which has priority "
@@ -285,13 +293,13 @@ public final class CommitBuilder {
         if (plan.unplaced() > 0
                 || (plan.clusters().isEmpty()
                         && plan.refusals().containsKey(PlacementVerdict.NOT_PERMITTED))) {
-            return warning(template, "Unplaced", plan.reason());
+            return warning(template, "Unplaced", plan.describeChange());
         }
         if (plan.refusals().containsKey(PlacementVerdict.OVERRIDE_FAILS)) {
-            return warning(template, "OverrideFailed", plan.reason());
+            return warning(template, "OverrideFailed", plan.describeChange());
         }
         if (HeldRequests.isReportedIn(plan.reason())) {
-            return warning(template, "RequestsDoNotFit", plan.reason());
+            return warning(template, "RequestsDoNotFit", plan.describeChange());
         }
         if (plan.workload().request().pods() == 0
                 && plan.refusals().containsKey(PlacementVerdict.KIND_NOT_SERVED)) {
@@ -304,7 +312,8 @@ public final class CommitBuilder {
                             .collect(Collectors.joining(". "));
             return warning(template, "KindNotServed", skipped);
         }
-        return new SchedulingEffect.RecordEvent(template, Severity.Normal, "Placed", plan.reason());
+        return new SchedulingEffect.RecordEvent(
+                template, Severity.Normal, "Placed", plan.describeChange());
     }
 
     private static SchedulingEffect.RecordEvent warning(

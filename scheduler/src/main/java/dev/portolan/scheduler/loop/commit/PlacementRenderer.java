@@ -36,7 +36,7 @@ public final class PlacementRenderer {
      * Introduces the list of preemption victims in {@code status.reason}. The list is ignored when
      * reasons are compared.
      */
-    static final String VICTIMS_PREFIX = "; makes room: ";
+    static final String VICTIMS_PREFIX = "; makes room by preempting ";
 
     private PlacementRenderer() {}
 
@@ -249,7 +249,7 @@ public final class PlacementRenderer {
                 before.clusters(),
                 sameClusters
                         ? before.history()
-                        : prependToHistory(before, plan.clusters(), plan.reason(), now),
+                        : prependToHistory(before, plan.clusters(), plan.describeChange(), now),
                 nominated,
                 Math.min(before.preempted(), plan.unplaced()),
                 pluginResponses,

@@ -16,6 +16,7 @@ import dev.portolan.model.rebalance.Rebalance;
 import dev.portolan.model.rebalance.RebalancePreview;
 import dev.portolan.model.rebalance.ReplicaMove;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
@@ -204,16 +205,21 @@ public final class RebalanceController implements Reconciler<ResourceKey> {
             shares.put(share.cluster(), share.replicas());
             requests.put(share.cluster(), share.request());
         }
-        StringBuilder reason = new StringBuilder("rebalance ").append(wave.rebalance()).append(":");
+        List<String> steps = new ArrayList<>();
         for (ReplicaMove move : moves) {
             move.from().ifPresent(from -> shares.merge(from, -move.replicas(), Integer::sum));
             shares.merge(move.to(), move.replicas(), Integer::sum);
             requests.put(move.to(), move.request());
-            reason.append(' ').append(move.replicas());
-            move.from().ifPresent(from -> reason.append(" from ").append(from));
-            reason.append(" to ").append(move.to()).append(',');
+            steps.add(
+                    MessageText.count(
+                                    move.replicas(),
+                                    move.from().isPresent() ? "replica" : "unplaced replica")
+                            + move.from().map(from -> " from " + from).orElse("")
+                            + " to "
+                            + move.to());
         }
-        reason.setLength(reason.length() - 1);
+        String reason =
+                "the Rebalance \"" + wave.rebalance() + "\" moves " + MessageText.list(steps);
         if (shares.values().stream().anyMatch(replicas -> replicas < 0)) {
             return false; // The placement changed after the moves were proposed.
         }
@@ -228,7 +234,7 @@ public final class RebalanceController implements Reconciler<ResourceKey> {
                         .toList();
         return findTemplate(placement)
                 .filter(wave::knows)
-                .map(template -> commit(stored, template, clusters, reason.toString(), wave.now()))
+                .map(template -> commit(stored, template, clusters, reason, wave.now()))
                 .orElse(false);
     }
 

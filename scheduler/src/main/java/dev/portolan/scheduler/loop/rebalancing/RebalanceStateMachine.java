@@ -8,6 +8,7 @@ import dev.portolan.model.rebalance.Rebalance.Status;
 import dev.portolan.model.rebalance.RebalanceBudget;
 import dev.portolan.model.rebalance.RebalanceProposal;
 import dev.portolan.model.rebalance.ReplicaMove;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceKey;
 
 import java.time.Duration;
@@ -65,7 +66,7 @@ final class RebalanceStateMachine {
                 }
                 String message =
                         "moved workloads are not ready after %s minutes: %s"
-                                .formatted(READY_TIMEOUT.toMinutes(), String.join(", ", notReady));
+                                .formatted(READY_TIMEOUT.toMinutes(), MessageText.list(notReady));
                 yield Optional.of(finish(status, Phase.Stopped, message, now));
             }
             case Done, Stopped ->
@@ -107,7 +108,7 @@ final class RebalanceStateMachine {
                                 .distinct()
                                 .toList(),
                         now,
-                        "moves " + replicas + " replicas"));
+                        "moves " + MessageText.count(replicas, "replica")));
     }
 
     private static String qualifiedName(ResourceKey placement) {

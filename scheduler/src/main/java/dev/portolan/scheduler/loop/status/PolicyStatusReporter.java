@@ -8,6 +8,7 @@ import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
@@ -126,8 +127,7 @@ public final class PolicyStatusReporter {
             StoredObject policy, int selectedCount, Optional<String> parseError, Instant now) {
         List<Condition> before = conditions(policy);
         String reason = "InForce";
-        String message =
-                "applies to " + selectedCount + (selectedCount == 1 ? " object" : " objects");
+        String message = "applies to " + MessageText.count(selectedCount, "object");
         if (parseError.isPresent()) {
             reason = "Invalid";
             message = parseError.get();

@@ -124,6 +124,7 @@ final class BatchOptimizerTest {
                     List.of(),
                     List.of(),
                     Map.of(),
+                    "",
                     "");
         }
 

@@ -103,7 +103,8 @@ final class RebalanceControllerTest {
                     .returns("no move is worth what it costs", Rebalance.Status::message);
             assertThat(events)
                     .containsExactly(
-                            "rebalance now: 1 from fra to lon", "rebalance now: 2 from fra to lon");
+                            "the Rebalance \"now\" moves 1 replica from fra to lon",
+                            "the Rebalance \"now\" moves 2 replicas from fra to lon");
         }
     }
 

@@ -165,6 +165,7 @@ final class SchedulingViewTest {
                                     List.of(),
                                     List.of(),
                                     Map.of(),
+                                    "",
                                     "");
                         },
                         workload,

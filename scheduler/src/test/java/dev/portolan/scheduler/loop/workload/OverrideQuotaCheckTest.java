@@ -55,8 +55,8 @@ final class OverrideQuotaCheckTest {
 
         assertThatThrownBy(() -> check(aPolicy("p").withOverride(cpuOverride("lon", "4"))))
                 .hasMessageContaining(
-                        "after overrides, quota team of namespace shop: 0 of 8 cpu used by others,"
-                                + " 10 asked for by the 4 running replicas");
+                        "after overrides, quota team of namespace shop allows 8 cpu, but 4 replicas"
+                            + " ask for 10");
     }
 
     @Test
@@ -64,8 +64,7 @@ final class OverrideQuotaCheckTest {
         PolicyFixture policy = aPolicy("second").withOverride(cpuOverride("lon", "4"));
         check(policy);
 
-        assertThatThrownBy(() -> check(policy.withPriority(1)))
-                .hasMessageContaining("10 asked for");
+        assertThatThrownBy(() -> check(policy.withPriority(1))).hasMessageContaining("ask for 10");
     }
 
     @Test
@@ -75,7 +74,7 @@ final class OverrideQuotaCheckTest {
 
         assertThatThrownBy(() ->
                         admission.check(ResourceType.DEPLOYMENTS, relabelled, Optional.of(WEB)))
-                .hasMessageContaining("10 asked for");
+                .hasMessageContaining("ask for 10");
     }
 
     @Test
@@ -97,7 +96,7 @@ final class OverrideQuotaCheckTest {
                                             ResourceType.DEPLOYMENTS,
                                             deployment("web", 2, "5"),
                                             Optional.of(enlarged)))
-                    .hasMessageContaining("10 asked for");
+                    .hasMessageContaining("ask for 10");
         }
     }
 

@@ -85,8 +85,9 @@ class QuotaLedgerTest {
                                 assertThat(overQuota.violations())
                                         .extracting(QuotaViolation::toString)
                                         .containsExactly(
-                                                "quota team of namespace shop: 5 of 8 cpu used by"
-                                                        + " others, 4 asked for"));
+                                                "quota team of namespace shop allows 8 cpu, of"
+                                                    + " which other workloads use 5, but 4 replicas"
+                                                    + " ask for 4"));
         assertThat(state.get(StateFixtures.placementKey("b"))).isEmpty();
         assertThat(commit("b", "fra=3")).isInstanceOf(Committed.class);
     }

@@ -331,9 +331,7 @@ final class AnswerSelectionTest {
                 .satisfiesExactly(
                         first ->
                                 assertThat(first)
-                                        .contains(
-                                                "1. tyo: latency unknown, 1 of 1 endpoints"
-                                                        + " ready"),
+                                        .contains("1. tyo: latency unknown, 1 of 1 endpoint ready"),
                         second ->
                                 assertThat(second)
                                         .contains(

@@ -1,0 +1,24 @@
+package dev.portolan.model.resource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.List;
+
+/** Tests the wording of counts and lists. */
+final class MessageTextTest {
+    @ParameterizedTest
+    @CsvSource({"0, 0 pods", "1, 1 pod", "2, 2 pods"})
+    void aNounAgreesWithItsCount(int count, String text) {
+        assertThat(MessageText.count(count, "pod")).isEqualTo(text);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, none", "1, a", "2, a and b", "3, 'a, b and c'", "5, 'a, b, c and 2 more'"})
+    void aListReadsAsEnglishAndIsBounded(int size, String text) {
+        assertThat(MessageText.list(List.of("a", "b", "c", "d", "e").subList(0, size), 3))
+                .isEqualTo(text);
+    }
+}
