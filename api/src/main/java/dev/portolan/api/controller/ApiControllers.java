@@ -49,6 +49,10 @@ public final class ApiControllers {
                         PER_NAMESPACE,
                         _ -> new ServiceAccountController(store, initializer)),
                 Controller.of(
+                        "storage-versions",
+                        PER_NAMESPACE,
+                        _ -> new StorageVersionMigrator(store, kinds)),
+                Controller.of(
                         "role-aggregation",
                         PER_NAMESPACE,
                         _ -> new RoleAggregationController(store, resolver)));

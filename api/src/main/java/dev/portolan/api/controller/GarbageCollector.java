@@ -246,7 +246,13 @@ final class GarbageCollector implements Reconciler<ResourceKey>, OwnerGraph {
     }
 
     private Result send(String method, StoredObject object, ObjectNode body) {
-        Optional<ServedKind> kind = kinds.get().byType(object.key().type());
+        // The stored version needs no conversion webhook, whose operator may be gone.
+        KindRegistry served = kinds.get();
+        Optional<ServedKind> kind =
+                served.byType(object.key().type())
+                        .map(preferred ->
+                                served.byKind(object.content().apiVersion(), preferred.kind())
+                                        .orElse(preferred));
         if (kind.isEmpty()) {
             warn(object, "GarbageCollectionFailed", "no version of its kind is served");
             return Result.FAILED;

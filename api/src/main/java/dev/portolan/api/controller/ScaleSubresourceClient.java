@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.kube.http.ApiHttpHandler;
+import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.protocol.ResponseJson;
@@ -13,6 +14,8 @@ import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.schema.VersionConversion;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.autoscale.ScaleClient;
+import dev.portolan.model.autoscale.ScaleClient.Scale;
+import dev.portolan.model.autoscale.ScaleClient.ScaleException;
 import dev.portolan.model.autoscale.ScaleTarget;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -115,8 +118,12 @@ public record ScaleSubresourceClient(
             var type = new ResourceType(kind.group(), kind.plural() + "/scale");
             throw new ScaleException("%s \"%s\" not found".formatted(type, key.name()));
         }
-        Document served = VersionConversion.served(kind, object.get()).content();
-        return new Scale(object.get(), kind.scale().orElseThrow().desiredReplicas(served));
+        try {
+            Document served = VersionConversion.served(kind, object.get()).content();
+            return new Scale(object.get(), kind.scale().orElseThrow().desiredReplicas(served));
+        } catch (ApiException e) {
+            throw new ScaleException(e.status().message());
+        }
     }
 
     private ApiResponse.Buffered send(ServedKind kind, StoredObject object, int replicas) {

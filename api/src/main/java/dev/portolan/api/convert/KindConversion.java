@@ -64,6 +64,13 @@ public record KindConversion(ServedKind requested, ServedKind stored) {
      * @param ignored the fields that the request does not manage
      */
     public ApiVersions versions(List<List<String>> ignored) {
+        return stored.conversionWebhook().isPresent()
+                ? new WebhookVersions(stored, ignored)
+                : versionsWithoutWebhook(ignored);
+    }
+
+    /** Like {@link #versions}, as if all versions of a custom kind had the same fields. */
+    public ApiVersions versionsWithoutWebhook(List<List<String>> ignored) {
         return new KindVersions(stored, ignored);
     }
 

@@ -11,6 +11,7 @@ import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.schema.KindLookup;
 import dev.portolan.api.schema.ServedKind;
+import dev.portolan.api.schema.VersionConversion;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.resource.Document;
@@ -63,7 +64,8 @@ final class ManifestWriter {
         // Authorize first, so that the error does not reveal whether the object exists.
         authorize(caller, "patch", resourceRequest.key());
         if (store.get(resourceRequest.key(), ReadConsistency.LOCAL).isPresent()) {
-            return execute(resourceRequest);
+            return translateErrors(() ->
+                    VersionConversion.stored(resourceRequest.kind(), execute(resourceRequest)));
         }
         // An apply that creates the object ignores the resourceVersion.
         object.withObject("/metadata").remove("resourceVersion");
@@ -130,7 +132,13 @@ final class ManifestWriter {
                         ? Namespace.NONE
                         : manifestNamespace.isNone() ? DEFAULT_NAMESPACE : manifestNamespace;
         Map<String, List<String>> query =
-                Map.of("fieldManager", List.of(fieldManager), "force", List.of("true"));
+                Map.of(
+                        "fieldManager",
+                        List.of(fieldManager),
+                        "force",
+                        List.of("true"),
+                        "fieldValidation",
+                        List.of("Strict"));
         ApiRequest request =
                 new ApiRequest(
                         "PATCH",

@@ -75,6 +75,11 @@ public record FieldSelector(List<Term> terms) {
         terms = List.copyOf(terms);
     }
 
+    /** Returns true if a term reads a field that may differ between the versions of a kind. */
+    public boolean dependsOnVersion() {
+        return terms.stream().anyMatch(term -> !term.path().getFirst().equals("metadata"));
+    }
+
     /**
      * Parses a {@code fieldSelector} parameter.
      *

@@ -27,16 +27,19 @@ public record AppliedVersion(
      * @param terminating true if the definition is being deleted, so that no object can be created
      * @param schemas the schema of each version, served or not, by {@code apiVersion}
      * @param storageApiVersion empty if objects are stored in the version in which they are written
-     * @param needsWebhook true if only a conversion webhook can convert between the versions
+     * @param mergeSchemas the schema that drives merging in each version; empty without a webhook
+     * @param webhook present under the conversion strategy {@code Webhook}
      */
     public record Definition(
             Revision revision,
             boolean terminating,
             Map<String, StructuralSchema> schemas,
             Optional<String> storageApiVersion,
-            boolean needsWebhook) {
+            Map<String, Schema> mergeSchemas,
+            Optional<ConversionWebhook> webhook) {
         public Definition {
             schemas = Map.copyOf(schemas);
+            mergeSchemas = Map.copyOf(mergeSchemas);
         }
     }
 

@@ -5,13 +5,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.portolan.api.schema.structural.StructuralSchema;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Revision;
+import dev.portolan.model.workload.CustomKind;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** The reader of the {@link AppliedVersion}s of one definition. */
@@ -20,26 +21,38 @@ final class AppliedVersionReader {
     private final List<JsonNode> served;
     private final AppliedVersion.Definition definition;
 
-    AppliedVersionReader(Document crd, Revision revision) {
+    AppliedVersionReader(
+            Document crd,
+            Revision revision,
+            Function<JsonNode, Schema> mergeSchemaReader,
+            ConversionClient conversions) {
         this.crd = crd;
         this.served =
                 crd.items("spec", "versions").stream()
                         .filter(version -> version.path("served").asBoolean())
                         .toList();
-        boolean needsWebhook = crd.text("spec", "conversion", "strategy").equals("Webhook");
-        // Members get the stored form, so it must be in a version that they serve.
-        Optional<String> storage =
-                served.stream()
-                        .filter(version -> !needsWebhook && version.path("storage").asBoolean())
-                        .map(this::apiVersion)
-                        .findFirst();
+        CustomKind kind = CustomKind.of(crd, _ -> Optional.empty());
+        Map<String, StructuralSchema> schemas = schemas();
+        Map<String, Schema> mergeSchemas = new HashMap<>();
+        Optional<ConversionWebhook> webhook = Optional.empty();
+        if (kind.hasConversionWebhook()) {
+            for (JsonNode version : crd.items("spec", "versions")) {
+                mergeSchemas.put(
+                        apiVersion(version),
+                        mergeSchemaReader.apply(version.at("/schema/openAPIV3Schema")));
+            }
+            webhook =
+                    Optional.of(
+                            new ConversionWebhook(StoredCrd.outlineOf(crd), schemas, conversions));
+        }
         this.definition =
                 new AppliedVersion.Definition(
                         revision,
                         crd.has("metadata", "deletionTimestamp"),
-                        schemas(),
-                        storage,
-                        needsWebhook);
+                        schemas,
+                        kind.storageApiVersion(),
+                        mergeSchemas,
+                        webhook);
     }
 
     List<JsonNode> servedVersions() {
@@ -71,18 +84,9 @@ final class AppliedVersionReader {
     }
 
     private List<String> warnings(JsonNode version) {
-        List<String> warnings = new ArrayList<>();
-        if (version.path("deprecated").asBoolean()) {
-            warnings.add(version.path("deprecationWarning").asText(deprecation(version)));
-        }
-        if (definition.needsWebhook() && served.size() > 1) {
-            warnings.add(
-                    "Portolan does not call the conversion webhook of "
-                            + crd.name()
-                            + ": each object has the fields of the version in which it was"
-                            + " written");
-        }
-        return warnings;
+        return version.path("deprecated").asBoolean()
+                ? List.of(version.path("deprecationWarning").asText(deprecation(version)))
+                : List.of();
     }
 
     private String deprecation(JsonNode version) {

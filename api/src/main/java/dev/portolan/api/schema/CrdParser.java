@@ -70,13 +70,17 @@ public final class CrdParser {
      * @throws IllegalArgumentException if the definition cannot be served
      */
     static List<ServedKind> parseApplied(
-            ResourceType type, Document definition, Revision revision) {
+            ResourceType type,
+            Document definition,
+            Revision revision,
+            ConversionClient conversions) {
         VersionParser parser =
                 new VersionParser(
                         definition,
                         definition.at("status", "acceptedNames"),
                         SchemaReader.forMerging());
-        AppliedVersionReader versions = new AppliedVersionReader(definition, revision);
+        AppliedVersionReader versions =
+                new AppliedVersionReader(definition, revision, parser::schema, conversions);
         List<ServedKind> kinds =
                 versions.servedVersions().stream()
                         .map(version ->

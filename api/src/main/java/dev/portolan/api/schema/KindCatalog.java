@@ -9,6 +9,7 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.view.MemberConversionWebhooks;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,6 +35,7 @@ public final class KindCatalog implements KindLookup {
 
     private final KindRegistry fixed;
     private final ResourceStore store;
+    private final ConversionClient conversions;
 
     /** Replaced only by {@link #update}, under this object's lock. */
     private volatile Snapshot snapshot;
@@ -49,7 +51,13 @@ public final class KindCatalog implements KindLookup {
         }
     }
 
+    /** Creates the catalog of a server without members. */
     public KindCatalog(KindRegistry fixed, ResourceStore store) {
+        this(fixed, store, MemberConversionWebhooks.NONE);
+    }
+
+    public KindCatalog(KindRegistry fixed, ResourceStore store, MemberConversionWebhooks webhooks) {
+        this.conversions = new ConversionClient(store, webhooks);
         this.fixed = fixed;
         this.store = store;
         this.snapshot = new Snapshot(Revision.ZERO, Map.of(), List.of(), fixed);
@@ -174,7 +182,7 @@ public final class KindCatalog implements KindLookup {
         for (StoredObject object : list.items()) {
             stored.add(object.key().name());
             if (!old.has(object)) {
-                byName.put(object.key().name(), StoredCrd.read(object));
+                byName.put(object.key().name(), StoredCrd.read(object, conversions));
             }
         }
         byName.keySet().retainAll(stored);

@@ -139,6 +139,10 @@ public record ServedKind(
         return group().equals("authentication.k8s.io") || group().equals("authorization.k8s.io");
     }
 
+    public Optional<ConversionWebhook> conversionWebhook() {
+        return applied.flatMap(own -> own.definition().webhook());
+    }
+
     public boolean supportsStrategicMergePatch() {
         return origin != Origin.CUSTOM;
     }

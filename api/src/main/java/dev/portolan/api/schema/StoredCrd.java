@@ -34,14 +34,14 @@ public record StoredCrd(
         kinds = List.copyOf(kinds);
     }
 
-    static StoredCrd read(StoredObject object) {
+    static StoredCrd read(StoredObject object, ConversionClient conversions) {
         ResourceType type = ResourceType.parse(object.key().name());
         Document definition = Document.wrap((ObjectNode) object.content().node());
         List<ServedKind> kinds = List.of();
         Optional<String> problem = Optional.empty();
         try {
             if (hasCondition(definition, "Established")) {
-                kinds = CrdParser.parseApplied(type, definition, object.revision());
+                kinds = CrdParser.parseApplied(type, definition, object.revision(), conversions);
             }
         } catch (RuntimeException e) {
             // One malformed definition must not stop the others. Its status reports the problem.
@@ -64,7 +64,7 @@ public record StoredCrd(
         return ObjectFields.isTerminating(outline);
     }
 
-    private static Document outlineOf(Document definition) {
+    static Document outlineOf(Document definition) {
         ObjectNode outline = ((ObjectNode) definition.node()).objectNode();
         for (String section : List.of("metadata", "spec", "status")) {
             if (definition.at(section) instanceof ObjectNode fields) {

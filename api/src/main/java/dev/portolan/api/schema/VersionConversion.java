@@ -9,12 +9,15 @@ import dev.portolan.api.schema.structural.WorkBudget;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.StoredObject;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
- * The conversion of a custom object between its stored and its served version, by the strategy
- * {@code None}: the {@code apiVersion} changes, and fields that the other version lacks are pruned.
- * Objects of kinds without an applied definition stay as they are.
+ * The conversion of a custom object between its stored and its served version. Under the strategy
+ * {@code None}, the {@code apiVersion} changes, and fields that the other version lacks are pruned.
+ * Under {@code Webhook}, a change of the version blocks, and can fail: see {@link
+ * ConversionWebhook}. Objects of kinds without an applied definition stay as they are.
  */
 public final class VersionConversion {
     /** A list is encoded in chunks of a fixed stored size, so a read must not grow objects much. */
@@ -38,13 +41,30 @@ public final class VersionConversion {
         if (isSameVersion && object.revision().isAfter(applied.definition().revision())) {
             return object;
         }
+        if (!isSameVersion && kind.conversionWebhook().isPresent()) {
+            return served(kind, throughWebhook(kind, List.of(object)).getFirst());
+        }
         ObjectNode content = conform(applied, storedVersion, object.content());
-        if (!isSameVersion && !applied.definition().needsWebhook()) {
+        if (!isSameVersion) {
             var _ = Pruning.prune(applied.schema(), content);
         }
         content.put("apiVersion", kind.apiVersion());
         return new StoredObject(
                 object.key(), object.created(), object.revision(), Document.wrap(content));
+    }
+
+    /**
+     * Makes the webhook calls that {@link #served} would make, so that it does not block on the
+     * results.
+     */
+    public static List<StoredObject> throughWebhook(ServedKind kind, List<StoredObject> objects) {
+        UnaryOperator<Document> withDefaults =
+                stored ->
+                        Document.wrap(
+                                conform(kind.applied().orElseThrow(), stored.apiVersion(), stored));
+        return kind.conversionWebhook()
+                .map(webhook -> webhook.convertAll(objects, kind.apiVersion(), withDefaults))
+                .orElse(objects);
     }
 
     /** Returns an admitted object in the version in which it is stored. */
@@ -53,9 +73,14 @@ public final class VersionConversion {
                 kind.applied()
                         .flatMap(applied -> applied.definition().storageApiVersion())
                         .filter(version -> !version.equals(object.apiVersion()));
-        return storage.isEmpty()
-                ? object
-                : Document.wrap(conform(kind.applied().orElseThrow(), storage.get(), object));
+        if (storage.isEmpty()) {
+            return object;
+        }
+        Document converted =
+                kind.conversionWebhook()
+                        .map(webhook -> webhook.convert(object, storage.get()))
+                        .orElse(object);
+        return Document.wrap(conform(kind.applied().orElseThrow(), storage.get(), converted));
     }
 
     private static ObjectNode conform(AppliedVersion applied, String apiVersion, Document object) {

@@ -93,6 +93,21 @@ class CrdLifecycleTest {
     }
 
     @Test
+    void anObjectThatRacesWithTheDeletionOfItsDefinitionDoesNotOutliveIt() {
+        define("example.com", "widgets", "Widget");
+        api.store()
+                .beforeWrite(_ -> {
+                    api.store().beforeWrite(_ -> {});
+                    api.delete(CRDS + "/widgets.example.com", "");
+                });
+
+        api.expect(403, "root", "POST", WIDGETS, "{'metadata': {'name': 'late'}}");
+
+        define("example.com", "widgets", "Widget");
+        assertThat(api.get(WIDGETS).json().items("items")).isEmpty();
+    }
+
+    @Test
     void deletingANamespaceDeletesItsCustomObjects() {
         define("example.com", "widgets", "Widget");
         String widgets = WIDGETS.replace("default", "shop");
@@ -152,7 +167,7 @@ class CrdLifecycleTest {
     }
 
     @Test
-    void keepsTheWrittenVersionIfConversionNeedsAWebhook() {
+    void servesOnlyTheStorageVersionWhileNoMemberRunsTheWebhook() {
         api.post(
                 CRDS,
                 """
@@ -167,15 +182,13 @@ class CrdLifecycleTest {
                    {"name": "v2", "served": true, "storage": true, "schema": {"openAPIV3Schema":
                      {"type": "object", "properties": {"new": {"type": "integer"}}}}}]}}
                 """);
-        api.post(WIDGETS, "{\"metadata\": {\"name\": \"a\"}, \"old\": 1}");
-        String inV2 = WIDGETS.replace("v1", "v2") + "/a";
+        String inV2 = WIDGETS.replace("v1", "v2");
+        api.expect(201, "root", "POST", inV2, "{'metadata': {'name': 'a'}, 'new': 1}");
 
-        var read = api.get(inV2);
-        assertThat(read.json().at("old").asInt()).isEqualTo(1);
-        assertThat(read.warnings()).singleElement().asString().contains("conversion webhook");
-        assertThat(api.mergePatch(inV2, "{}").code()).isEqualTo(409);
-        assertThat(api.put(inV2, read.json().toJson()).code()).isEqualTo(409);
-        assertThat(api.put(inV2, "{\"new\": 2}").code()).isEqualTo(200);
-        assertThat(api.mergePatch(inV2, "{\"new\": 3}").json().at("new").asInt()).isEqualTo(3);
+        assertThat(api.expect(500, "root", "GET", WIDGETS + "/a", "").text("message"))
+                .contains("conversion webhook", "Service a/b", "portolan.dev/conversion-members");
+        api.expect(500, "root", "POST", WIDGETS, "{'metadata': {'name': 'b'}, 'old': 1}");
+        assertThat(api.mergePatch(inV2 + "/a", "{\"new\": 3}").json().at("new").asInt())
+                .isEqualTo(3);
     }
 }

@@ -19,6 +19,7 @@ import dev.portolan.model.workload.RolloutHistory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -62,6 +63,22 @@ class FieldManagementDifferentialIT {
     @AfterAll
     static void stop() {
         server.close();
+    }
+
+    @Test
+    void bothRefuseTheApplyOfAnUnknownFieldInEveryMode() {
+        for (String mode : List.of("Warn", "Ignore", "Strict")) {
+            String path =
+                    "/api/v1/namespaces/default/configmaps/typo?fieldManager=a&fieldValidation="
+                            + mode;
+            var headers = Map.of("Content-Type", PATCH_TYPES.get("apply"));
+            String body = "{apiVersion: v1, kind: ConfigMap, metadata: {name: typo}, dada: {}}";
+
+            assertThat(REFERENCE.target().send("PATCH", path, headers, body).text())
+                    .contains(".dada: field not declared in schema", "500");
+            assertThat(ApiTarget.of(server).send("PATCH", path, headers, body).code())
+                    .isEqualTo(400);
+        }
     }
 
     static Stream<Arguments> sequences() throws IOException {

@@ -140,7 +140,8 @@ public record NamespaceAdoption(
         return objects.stream()
                 .filter(object ->
                         DesiredObject.isWorkload(object.key().type())
-                                || object.key().type().equals(ResourceType.CRON_JOBS))
+                                || object.key().type().equals(ResourceType.CRON_JOBS)
+                                || hasInterpreter(object.key().type()))
                 .filter(object ->
                         !reported.containsKey(
                                 WorkloadAdoption.id(
@@ -153,6 +154,14 @@ public record NamespaceAdoption(
                 .findFirst()
                 .map(object ->
                         member + " does not list " + object.display() + " in status.adoptable");
+    }
+
+    /** For a user who may not read interpreters, the wait for the Placement covers the report. */
+    private boolean hasInterpreter(ResourceType type) {
+        String path =
+                ControlClient.path(
+                        ResourceType.RESOURCE_INTERPRETERS, Namespace.NONE, type.toString());
+        return type.group().contains(".") && control.send("GET", path, "", "").status() == 200;
     }
 
     /** A template of the user's own keeps its content. One of an interrupted run is renewed. */

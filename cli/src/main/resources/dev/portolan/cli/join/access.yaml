@@ -28,6 +28,8 @@ rules:
   - {apiGroups: [""], resources: [pods/log], verbs: [get]}
   - {apiGroups: [""], resources: [pods/exec, pods/attach, pods/portforward], verbs: [get, create]}
   - {apiGroups: [metrics.k8s.io], resources: [nodes, pods], verbs: [list]}
+  # Conversion webhooks of custom kinds
+  - {apiGroups: [""], resources: [services/proxy], verbs: [create]}
   # Service discovery
   - {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [get, list, watch, create, patch, delete]}
   - {apiGroups: [multicluster.x-k8s.io], resources: [serviceexports, serviceimports], verbs: [get, list, watch, create, patch, delete]}

@@ -28,6 +28,7 @@ import dev.portolan.dns.DnsServer;
 import dev.portolan.members.pull.AgentEndpoint;
 import dev.portolan.members.pull.AgentRegistry;
 import dev.portolan.members.pull.PullProtocol;
+import dev.portolan.members.view.ConversionWebhookProxy;
 import dev.portolan.members.view.MemberLink;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.net.HostPort;
@@ -90,7 +91,11 @@ final class ApiWiring {
                 new FlowControl(
                         UserLimits.of(
                                 fairness.cpuPercent(), fairness.cpuBurst(), fairness.watches()));
-        kinds = new KindCatalog(KindRegistry.federation().withKinds(ViewKinds.served()), store);
+        kinds =
+                new KindCatalog(
+                        KindRegistry.federation().withKinds(ViewKinds.served()),
+                        store,
+                        new ConversionWebhookProxy(core.loops()::link));
         admissions = DnsNameAdmission.afterBuiltIns(kinds, core.control());
         dynamicAdmission = new DynamicAdmission(store, kinds, new AdmissionMetrics(registry));
         whatIf = new SimulatedWhatIf(Scheduler.standard(), core.control()::state, clock);

@@ -10,6 +10,7 @@ import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.workload.CustomKind;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 
@@ -49,6 +50,7 @@ public final class MemberConnection implements AutoCloseable {
     private final MemberApi api;
     private final ConcurrentHashMap<Namespace, Boolean> knownNamespaces = new ConcurrentHashMap<>();
     private volatile ApiCatalog catalog = ApiCatalog.EMPTY;
+    private volatile Map<ResourceType, CustomKind> customKinds = Map.of();
     private volatile boolean closed;
 
     public MemberConnection(ClusterName member, KubernetesClient client, Duration requestTimeout) {
@@ -85,9 +87,27 @@ public final class MemberConnection implements AutoCloseable {
         return found;
     }
 
+    /**
+     * Reads these kinds in their storage version from now on, if the member serves it. Copies then
+     * have the fields of their templates, and can be read and deleted without a conversion webhook.
+     */
+    public void preferStorageVersions(Map<ResourceType, CustomKind> kinds) {
+        customKinds = kinds;
+    }
+
+    /** Returns the version in which a type is read, as of the last {@link #discover}. */
+    public Optional<ApiCatalog.Resource> knownResource(ResourceType type) {
+        return Optional.ofNullable(customKinds.get(type))
+                .flatMap(kind ->
+                        kind.storageApiVersion()
+                                .flatMap(version -> catalog.find(version, kind.name())))
+                .filter(found -> found.type().equals(type))
+                .or(() -> catalog.find(type));
+    }
+
     /** Returns the API resource of a type. On a cache miss, repeats discovery before it fails. */
     public ApiCatalog.Resource resource(ResourceType type) {
-        return catalog.find(type)
+        return knownResource(type)
                 .or(() -> discover().find(type))
                 .orElseThrow(() -> notServed(type.toString()));
     }

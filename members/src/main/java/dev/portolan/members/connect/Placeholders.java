@@ -76,7 +76,10 @@ public final class Placeholders {
             AppliedField field = parent.field(name);
             if (field.wanted().isContainerNode()) {
                 visit(field, isCustom, onFilled);
-            } else if (hasEmptyText(field.wanted())
+            } else if ((hasEmptyText(field.wanted())
+                            || (name.equals("caBundle")
+                                    && isBlankBundle(parent.wanted())
+                                    && !isBlankBundle(parent.live())))
                     && field.live().isTextual()
                     && !hasEmptyText(field.live())
                     && (isCustom || BUILT_IN_PATHS.matcher(field.path()).matches())) {
@@ -91,6 +94,11 @@ public final class Placeholders {
                 return true;
             }
         }
-        return "".equals(node.textValue());
+        return "".equals(node.textValue()) || isBlankBundle(node);
+    }
+
+    /** Kubebuilder's manifests hold an encoded newline until a certificate is injected. */
+    private static boolean isBlankBundle(JsonNode parent) {
+        return "Cg==".equals(parent.path("caBundle").textValue());
     }
 }

@@ -1,5 +1,6 @@
 package dev.portolan.members.informer;
 
+import dev.portolan.members.connect.ApiCatalog;
 import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.ProbeFailure;
@@ -33,7 +34,11 @@ public final class MemberWatches implements AutoCloseable {
         SEPARATE
     }
 
-    private record Entry(ResourceWatch watch, SyncRequirement requirement) {
+    private record Entry(
+            ResourceWatch watch,
+            ApiCatalog.Resource resource,
+            Map<String, String> labels,
+            SyncRequirement requirement) {
         boolean isRequired() {
             return requirement == SyncRequirement.REQUIRED
                     || (requirement == SyncRequirement.UNLESS_DENIED && !watch.isDenied());
@@ -76,11 +81,10 @@ public final class MemberWatches implements AutoCloseable {
             return;
         }
         connection
-                .catalog()
-                .find(type)
+                .knownResource(type)
                 .ifPresent(resource -> {
                     var watch = new ResourceWatch(connection, resource, scope, budget, onChange);
-                    watches.put(type, new Entry(watch, requirement));
+                    watches.put(type, new Entry(watch, resource, scope.labels(), requirement));
                     watch.start();
                 });
     }
@@ -92,6 +96,17 @@ public final class MemberWatches implements AutoCloseable {
 
     public InformerCacheBudget budget() {
         return budget;
+    }
+
+    /** Stops the watch of a type if a new one would have another version or other labels. */
+    public void dropIfOutdated(ResourceType type, Map<String, String> labels) {
+        Entry entry = watches.get(type);
+        if (entry != null
+                && !(entry.labels().equals(labels)
+                        && connection.knownResource(type).equals(Optional.of(entry.resource())))) {
+            watches.remove(type);
+            entry.watch().stop();
+        }
     }
 
     /** Stops the watches of types that the member no longer serves. */

@@ -29,6 +29,17 @@ class PlaceholdersTest {
     }
 
     @Test
+    void theBlankBundleOfKubebuilderIsAPlaceholder() {
+        Document manifest = json("{'spec': {'caBundle': 'Cg==', 'other': 'Cg=='}}");
+
+        assertThat(
+                        Placeholders.filledPaths(
+                                manifest, json("{'spec': {'caBundle': 'eA==', 'other': 'eA=='}}")))
+                .containsExactly("spec.caBundle");
+        assertThat(Placeholders.filledPaths(manifest, manifest)).isEmpty();
+    }
+
+    @Test
     void anEmptyFieldOfASpecIsAPlaceholderOnlyInACustomKind() {
         String manifest = "{'apiVersion': '%s', 'spec': {'class': ''}}";
         Document live = json("{'spec': {'class': 'fast'}}");

@@ -7,6 +7,8 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -14,11 +16,24 @@ import java.util.function.Function;
  * The facts about a kind that placement and propagation take from its CustomResourceDefinition and
  * its {@link ResourceInterpreter}.
  *
+ * @param name the name of the kind, such as {@code Proxy}
+ * @param storageApiVersion the version in which objects are stored and propagated; empty if each
+ *     keeps the version in which it was written
+ * @param replicasPath the field names that lead to the replica count; empty if there is none
  * @param hasStatus whether the kind has the status subresource
  * @param interpreter present if objects of the kind are workloads
  */
 public record CustomKind(
-        ResourceType type, boolean hasStatus, Optional<WorkloadInterpreter> interpreter) {
+        ResourceType type,
+        String name,
+        Optional<String> storageApiVersion,
+        boolean hasConversionWebhook,
+        List<String> replicasPath,
+        boolean hasStatus,
+        Optional<WorkloadInterpreter> interpreter) {
+    public CustomKind {
+        replicasPath = List.copyOf(replicasPath);
+    }
 
     /** Returns the key of the CustomResourceDefinition that would define a type. */
     public static ResourceKey definitionKey(ResourceType type) {
@@ -42,18 +57,40 @@ public record CustomKind(
                 new ResourceType(
                         definition.text("spec", "group"),
                         definition.text("spec", "names", "plural"));
-        JsonNode subresources =
+        boolean hasWebhook = definition.text("spec", "conversion", "strategy").equals("Webhook");
+        // Members get the stored form, so it must be in a version that they serve.
+        JsonNode storage =
                 definition.items("spec", "versions").stream()
-                        .filter(version -> version.path("storage").asBoolean())
-                        .map(version -> version.path("subresources"))
-                        .findFirst()
+                        .filter(version -> !hasWebhook || version.path("served").asBoolean())
+                        .max(Comparator.comparing(version -> version.path("storage").asBoolean()))
                         .orElseGet(MissingNode::getInstance);
+        String apiVersion = type.group() + "/" + storage.path("name").asText();
+        JsonNode scale = storage.at("/subresources/scale");
+        Optional<WorkloadInterpreter> interpreter =
+                objects.apply(ResourceInterpreter.key(type))
+                        .map(source ->
+                                WorkloadInterpreter.of(ResourceInterpreter.read(source), scale))
+                        .map(found ->
+                                hasWebhook
+                                        ? found.onlyFor(
+                                                apiVersion, storage.at("/schema/openAPIV3Schema"))
+                                        : found);
         return new CustomKind(
                 type,
-                subresources.has("status"),
-                objects.apply(ResourceInterpreter.key(type))
-                        .map(ResourceInterpreter::read)
-                        .map(interpreter ->
-                                WorkloadInterpreter.of(interpreter, subresources.path("scale"))));
+                definition.text("spec", "names", "kind"),
+                Optional.of(apiVersion).filter(_ -> storage.path("served").asBoolean()),
+                hasWebhook,
+                interpreter
+                        .map(WorkloadInterpreter::replicasPath)
+                        .orElseGet(() ->
+                                WorkloadInterpreter.fields(
+                                        scale.path("specReplicasPath").asText())),
+                storage.path("subresources").has("status"),
+                interpreter);
+    }
+
+    /** Returns true if only the webhook can give an object the fields of the storage version. */
+    public boolean needsConversion(Document object) {
+        return hasConversionWebhook && !storageApiVersion.equals(Optional.of(object.apiVersion()));
     }
 }

@@ -110,6 +110,7 @@ public record Workload(
      */
     public static boolean hasSameInputs(Document before, Document after) {
         return before.at("spec").equals(after.at("spec"))
+                && before.apiVersion().equals(after.apiVersion())
                 && before.labels().equals(after.labels())
                 && before.annotations().equals(after.annotations());
     }

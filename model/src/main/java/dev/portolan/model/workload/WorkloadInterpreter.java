@@ -32,9 +32,16 @@ import java.util.TreeSet;
  * @param replicasPath the field names that lead to the replica count; empty if an object is one
  *     replica
  * @param statusReplicasPath the field names that lead to the observed count, or empty
+ * @param onlyVersion present if the versions of the kind have different fields
  */
 public record WorkloadInterpreter(
-        ResourceInterpreter source, List<String> replicasPath, List<String> statusReplicasPath) {
+        ResourceInterpreter source,
+        List<String> replicasPath,
+        List<String> statusReplicasPath,
+        Optional<StorageVersion> onlyVersion) {
+    /** The version whose fields the interpreter names. */
+    public record StorageVersion(String apiVersion, boolean hasReplicasField) {}
+
     private static final Map<String, ResourceType> DEPENDENCY_TYPES =
             Map.of(
                     "ConfigMap", ResourceType.CONFIG_MAPS,
@@ -54,10 +61,53 @@ public record WorkloadInterpreter(
     public static WorkloadInterpreter of(ResourceInterpreter source, JsonNode scale) {
         String path = source.spec().replicasPath().orElse(scale.path("specReplicasPath").asText());
         return new WorkloadInterpreter(
-                source, fields(path), fields(scale.path("statusReplicasPath").asText()));
+                source,
+                fields(path),
+                fields(scale.path("statusReplicasPath").asText()),
+                Optional.empty());
     }
 
-    private static List<String> fields(String path) {
+    /** Returns an interpreter that refuses the templates of other versions. */
+    WorkloadInterpreter onlyFor(String apiVersion, JsonNode schema) {
+        JsonNode field = schema;
+        for (String name : replicasPath) {
+            if (field.path("properties").has(name)) {
+                field = field.path("properties").path(name);
+            } else if (!field.has("x-kubernetes-preserve-unknown-fields")) {
+                field = field.path("additionalProperties");
+            }
+        }
+        return new WorkloadInterpreter(
+                source,
+                replicasPath,
+                statusReplicasPath,
+                Optional.of(new StorageVersion(apiVersion, !field.isMissingNode())));
+    }
+
+    /**
+     * A count that is looked up in the wrong field would be 1, and the other replicas would stop.
+     */
+    private void requireReadable(Document template) {
+        onlyVersion.ifPresent(version -> {
+            if (!version.apiVersion().equals(template.apiVersion())) {
+                throw new DocumentException(
+                        "apiVersion",
+                        "the conversion webhook has not yet converted the object to "
+                                + version.apiVersion());
+            }
+            if (!version.hasReplicasField()) {
+                throw new DocumentException(
+                        "",
+                        "%s has no field .%s; correct replicasPath in ResourceInterpreter %s"
+                                .formatted(
+                                        version.apiVersion(),
+                                        String.join(".", replicasPath),
+                                        source.name()));
+            }
+        });
+    }
+
+    static List<String> fields(String path) {
         return Arrays.stream(path.split("\\.", -1)).filter(field -> !field.isEmpty()).toList();
     }
 
@@ -75,11 +125,17 @@ public record WorkloadInterpreter(
 
     /** Writes a member's share into the manifest of a scalable kind. */
     public void putReplicas(ObjectNode manifest, int replicas) {
+        requireReadable(Document.wrap(manifest));
+        putCount(manifest, replicasPath, replicas);
+    }
+
+    /** Writes a count at a path of field names, and creates the missing parents. */
+    public static void putCount(ObjectNode manifest, List<String> path, int count) {
         ObjectNode parent = manifest;
-        for (String field : replicasPath.subList(0, replicasPath.size() - 1)) {
+        for (String field : path.subList(0, path.size() - 1)) {
             parent = parent.withObjectProperty(field);
         }
-        parent.put(replicasPath.getLast(), replicas);
+        parent.put(path.getLast(), count);
     }
 
     /**
@@ -171,7 +227,8 @@ public record WorkloadInterpreter(
      * Binds the fields of a template whose changes admission checks and the scheduler sees. An
      * expression over any other field could raise the requests unnoticed.
      */
-    private static Map<String, JsonNode> authored(Document template) {
+    private Map<String, JsonNode> authored(Document template) {
+        requireReadable(template);
         ObjectNode object =
                 Json.mapper()
                         .createObjectNode()

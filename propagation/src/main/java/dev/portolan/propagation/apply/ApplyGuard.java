@@ -9,6 +9,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
+import dev.portolan.model.workload.WorkloadInterpreter;
 
 import java.util.Optional;
 import java.util.Set;
@@ -94,12 +95,13 @@ record ApplyGuard(CopyPlan.Apply apply, AdoptionScope adoption)
         if (isPod()) {
             return PodUpdates.over(existing, body);
         }
-        int replicas = existing.at("spec", "replicas").asInt();
-        int share = body.at("spec", "replicas").asInt();
+        int replicas = apply.replicasIn(existing).asInt();
+        int share = apply.replicasIn(body).asInt();
         boolean shareGrew =
                 share > replicas && share > ManagedMetadata.share(existing).orElse(share);
         return apply.autoscaled() && replicas > 0 && !shareGrew
-                ? body.edit(root -> root.withObject("/spec").put("replicas", replicas))
+                ? body.edit(
+                        root -> WorkloadInterpreter.putCount(root, apply.replicasPath(), replicas))
                 : body;
     }
 

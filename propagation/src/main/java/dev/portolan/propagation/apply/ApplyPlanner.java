@@ -14,9 +14,11 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.JobOutcome;
 
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Compares the desired state of one object with its copy in a member cluster, and plans an apply or
@@ -212,23 +214,39 @@ final class ApplyPlanner {
     }
 
     private void applyIfChanged(Document body) {
+        List<String> path = context.desiredState().replicasPath(key.type());
         boolean autoscaled =
                 context.facts().autoscalers().containsKey(key)
-                        && body.at("spec", "replicas").asInt() > 0;
-        Optional<String> reason =
+                        && body.at(path.toArray(String[]::new)).asInt() > 0;
+        var write =
+                new CopyPlan.Apply(
+                        key,
+                        body,
+                        CopyPlan.Apply.NEW,
+                        live,
+                        autoscaled,
+                        path,
+                        List.of(),
+                        CopyPlan.Verb.APPLY);
+        apply =
                 live.isEmpty()
-                        ? Optional.of(CopyPlan.Apply.NEW)
-                        : reasonToApply(body, live.get(), autoscaled);
-        apply = reason.map(text -> new CopyPlan.Apply(key, body, text, live, autoscaled));
+                        ? Optional.of(write)
+                        : reasonToApply(body, live.get(), write.autoscaledField())
+                                .map(reason -> write.with(body, reason, List.of()));
     }
 
     /**
      * Returns a reason if the manifest has changed or the live object has drifted from it. A new
      * leader has no drift baseline, so it ignores only the zero values that API servers drop.
      */
-    private Optional<String> reasonToApply(Document body, Document copy, boolean autoscaled) {
+    private Optional<String> reasonToApply(
+            Document body, Document copy, Optional<String> autoscaled) {
         if (!ManagedMetadata.contentDigest(copy).equals(ManagedMetadata.contentDigest(body))) {
             return Optional.of(CopyPlan.Apply.CHANGED);
+        }
+        if (Stream.of(body, copy)
+                .anyMatch(object -> context.desiredState().needsConversion(key.type(), object))) {
+            return Optional.empty(); // The fields of different versions cannot be compared.
         }
         finding =
                 Optional.of(Placeholders.filledPaths(body, copy))

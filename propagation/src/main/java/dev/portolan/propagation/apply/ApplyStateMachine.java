@@ -189,9 +189,7 @@ public final class ApplyStateMachine {
                             now);
             case Applied(CopyPlan.Apply apply, Document live) -> {
                 Set<String> differing = DriftDetector.differingPaths(apply.body(), live);
-                if (apply.autoscaled()) {
-                    differing.remove(DriftDetector.REPLICAS_PATH);
-                }
+                apply.autoscaledField().ifPresent(differing::remove);
                 yield written(
                         state,
                         Optional.of(ImmutableCopy.of(differing)),

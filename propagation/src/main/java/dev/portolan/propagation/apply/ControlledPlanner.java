@@ -139,7 +139,7 @@ final class ControlledPlanner {
                 drift,
                 key,
                 plan.newDriftBaseline().or(input::driftBaseline).orElse(Set.of()),
-                apply.autoscaled());
+                apply.autoscaledField());
         if (drift.isEmpty()) {
             return Optional.empty();
         }

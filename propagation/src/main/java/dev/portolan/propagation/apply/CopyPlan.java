@@ -1,5 +1,7 @@
 package dev.portolan.propagation.apply;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import dev.portolan.model.cluster.AdoptionScope;
 import dev.portolan.model.policy.FieldPointer;
 import dev.portolan.model.resource.Document;
@@ -53,7 +55,8 @@ public record CopyPlan(
      * @param body the manifest, without the term annotation
      * @param reason the text for the log: new, changed, or the drifted paths
      * @param cached the object in the informer cache on which the plan is based
-     * @param autoscaled whether an autoscaler in the member owns {@code spec.replicas}
+     * @param autoscaled whether an autoscaler in the member owns the replica count
+     * @param replicasPath the field names that lead to that count
      * @param ignored the fields whose live values are kept
      */
     public record Apply(
@@ -62,6 +65,7 @@ public record CopyPlan(
             String reason,
             Optional<Document> cached,
             boolean autoscaled,
+            List<String> replicasPath,
             List<FieldPointer> ignored,
             Verb verb) {
         static final String NEW = "new";
@@ -74,12 +78,28 @@ public record CopyPlan(
                 String reason,
                 Optional<Document> cached,
                 boolean autoscaled) {
-            this(key, body, reason, cached, autoscaled, List.of(), Verb.APPLY);
+            this(
+                    key,
+                    body,
+                    reason,
+                    cached,
+                    autoscaled,
+                    DesiredState.SPEC_REPLICAS,
+                    List.of(),
+                    Verb.APPLY);
         }
 
         static Apply patch(
                 Verb verb, ResourceKey key, Document patch, String reason, Document copy) {
-            return new Apply(key, patch, reason, Optional.of(copy), false, List.of(), verb);
+            return new Apply(
+                    key,
+                    patch,
+                    reason,
+                    Optional.of(copy),
+                    false,
+                    DesiredState.SPEC_REPLICAS,
+                    List.of(),
+                    verb);
         }
 
         /**
@@ -91,7 +111,21 @@ public record CopyPlan(
         }
 
         Apply with(Document newBody, String newReason, List<FieldPointer> newIgnored) {
-            return new Apply(key, newBody, newReason, cached, autoscaled, newIgnored, verb);
+            return new Apply(
+                    key, newBody, newReason, cached, autoscaled, replicasPath, newIgnored, verb);
+        }
+
+        /** Returns the replica count in a version of the object, or a missing node. */
+        JsonNode replicasIn(Document object) {
+            return object.at(replicasPath.toArray(String[]::new));
+        }
+
+        /**
+         * Returns the path of the field that an autoscaler owns, as the {@link DriftDetector} names
+         * it.
+         */
+        Optional<String> autoscaledField() {
+            return autoscaled ? Optional.of(String.join(".", replicasPath)) : Optional.empty();
         }
 
         /**

@@ -3,6 +3,7 @@ package dev.portolan.propagation.apply;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.collection.PersistentIndex;
 import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceRanges;
@@ -26,18 +27,23 @@ import java.util.function.Function;
  * @param byMember the keys of the objects that go to each member
  * @param templates looks up any stored object, placed or not
  * @param holds the namespaces in which applies or deletes are suspended
+ * @param customKinds the kinds that applied CustomResourceDefinitions define
  */
 public record DesiredState(
         PersistentMap<ResourceKey, DesiredObject> byKey,
         PersistentIndex<ClusterName, ResourceKey> byMember,
         Function<ResourceKey, Optional<StoredObject>> templates,
-        NamespaceHolds holds) {
+        NamespaceHolds holds,
+        PersistentMap<ResourceType, CustomKind> customKinds) {
+    static final List<String> SPEC_REPLICAS = List.of("spec", "replicas");
+
     public static final DesiredState EMPTY =
             new DesiredState(
                     PersistentMap.empty(),
                     PersistentIndex.empty(),
                     _ -> Optional.empty(),
-                    NamespaceHolds.NONE);
+                    NamespaceHolds.NONE,
+                    PersistentMap.empty());
 
     /** Returns a version in which an object is replaced, added or removed. */
     public DesiredState updated(ResourceKey key, Optional<DesiredObject> desired) {
@@ -46,12 +52,32 @@ public record DesiredState(
                 byKey.updated(key, desired),
                 byMember.moved(key, membersOf(key), after),
                 templates,
-                holds);
+                holds,
+                customKinds);
     }
 
     public DesiredState over(
             Function<ResourceKey, Optional<StoredObject>> newTemplates, NamespaceHolds newHolds) {
-        return new DesiredState(byKey, byMember, newTemplates, newHolds);
+        return new DesiredState(byKey, byMember, newTemplates, newHolds, customKinds);
+    }
+
+    /** Returns a version in which a custom kind is replaced, added or removed. */
+    public DesiredState withKind(ResourceType type, Optional<CustomKind> kind) {
+        return new DesiredState(byKey, byMember, templates, holds, customKinds.updated(type, kind));
+    }
+
+    /** Returns the field names that lead to the replica count in the objects of a type. */
+    public List<String> replicasPath(ResourceType type) {
+        return customKinds
+                .find(type)
+                .map(CustomKind::replicasPath)
+                .filter(path -> !path.isEmpty())
+                .orElse(SPEC_REPLICAS);
+    }
+
+    /** Returns true if a template or a copy has other fields than its kind's storage version. */
+    public boolean needsConversion(ResourceType type, Document object) {
+        return customKinds.find(type).filter(kind -> kind.needsConversion(object)).isPresent();
     }
 
     /** Returns true if a template exists, unless it only waits for the deletion of its copies. */

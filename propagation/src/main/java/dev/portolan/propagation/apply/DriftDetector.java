@@ -10,6 +10,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
@@ -19,7 +20,6 @@ import java.util.function.BiPredicate;
  * Fields that the manifest does not set are ignored, and so are its {@link Placeholders}. Pure.
  */
 final class DriftDetector {
-    static final String REPLICAS_PATH = "spec.replicas";
 
     /**
      * Paths that differ without drift: objects are read in the member's preferred API version, and
@@ -62,14 +62,15 @@ final class DriftDetector {
      * replicas of an autoscaled workload.
      */
     static void removeExcused(
-            Set<String> paths, ResourceKey key, Set<String> baseline, boolean autoscaled) {
+            Set<String> paths,
+            ResourceKey key,
+            Set<String> baseline,
+            Optional<String> autoscaledField) {
         paths.removeAll(baseline);
         if (key.type().equals(ResourceType.PODS)) {
             paths.removeIf(PodUpdates::isInSpec);
         }
-        if (autoscaled) {
-            paths.remove(REPLICAS_PATH);
-        }
+        autoscaledField.ifPresent(paths::remove);
     }
 
     private Set<String> collectPaths(Document applied, Document live) {

@@ -52,7 +52,9 @@ final class SuspensionRule {
         boolean scalesDown =
                 apply.verb() == CopyPlan.Verb.APPLY
                         && apply.cached()
-                                .filter(live -> replicas(apply.body()) < replicas(live))
+                                .filter(live ->
+                                        apply.replicasIn(apply.body()).asInt(1)
+                                                < apply.replicasIn(live).asInt(1))
                                 .isPresent();
         return memberSuspension()
                 .or(() ->

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -60,7 +61,6 @@ public final class FederationIndex {
     /** The keys of the CustomResourceDefinitions, by API group. */
     private PersistentIndex<String, ResourceKey> definitions = PersistentIndex.empty();
 
-    private PersistentSet<ResourceType> customStatusTypes = PersistentSet.empty();
     private PersistentMap<ResourceKey, DesiredObject> unstaged = PersistentMap.empty();
     private DesiredState intents = DesiredState.EMPTY;
     private final Set<ResourceKey> controlled = new HashSet<>();
@@ -175,12 +175,12 @@ public final class FederationIndex {
         for (ResourceKey key : changed) {
             if (key.type().equals(ResourceType.RESOURCE_INTERPRETERS)) {
                 groups.add(ResourceType.parse(key.name()).group());
+                updateKind(ResourceType.parse(key.name()));
             } else if (key.type().equals(ResourceType.CUSTOM_RESOURCE_DEFINITIONS)) {
                 ResourceType type = ResourceType.parse(key.name());
                 groups.add(type.group());
                 definitions = definitions.updated(type.group(), key, objects.containsKey(key));
-                boolean isCustom = !PORTOLAN_GROUPS.contains(type.group());
-                customStatusTypes = customStatusTypes.updated(type, isCustom && definesStatus(key));
+                updateKind(type);
             }
         }
         return groups.stream()
@@ -188,10 +188,17 @@ public final class FederationIndex {
                 .collect(Collectors.toSet());
     }
 
-    private boolean definesStatus(ResourceKey definition) {
-        return objects.find(definition)
-                .map(found -> CustomKind.of(found.content(), _ -> Optional.empty()).hasStatus())
-                .orElse(false);
+    private void updateKind(ResourceType type) {
+        Function<Document, CustomKind> reader =
+                definition ->
+                        CustomKind.of(
+                                definition, key -> objects.find(key).map(StoredObject::content));
+        intents =
+                intents.withKind(
+                        type,
+                        objects.find(CustomKind.definitionKey(type))
+                                .filter(_ -> !PORTOLAN_GROUPS.contains(type.group()))
+                                .flatMap(definition -> StoredObjects.parse(definition, reader)));
     }
 
     private List<Document> definitionsOf(String group) {
@@ -290,7 +297,6 @@ public final class FederationIndex {
                 intents.over(objects::find, new NamespaceHolds(unreadable, oversized)),
                 controls,
                 staging.staging(),
-                customStatusTypes,
                 exports);
     }
 }

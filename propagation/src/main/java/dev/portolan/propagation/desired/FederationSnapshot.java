@@ -35,7 +35,6 @@ import java.util.Optional;
  * @param placements the readable Placements, by their own keys
  * @param users the keys of the Placements that refer to each object
  * @param intents the objects that each member should have
- * @param customStatusTypes the custom types whose status is aggregated from members
  */
 public record FederationSnapshot(
         PersistentMap<ResourceKey, StoredObject> objects,
@@ -45,7 +44,6 @@ public record FederationSnapshot(
         DesiredState intents,
         PropagationControls controls,
         Staging staging,
-        PersistentSet<ResourceType> customStatusTypes,
         Services services) {
     public static final FederationSnapshot EMPTY =
             new FederationSnapshot(
@@ -56,7 +54,6 @@ public record FederationSnapshot(
                     DesiredState.EMPTY,
                     PropagationControls.NONE,
                     Staging.NONE,
-                    PersistentSet.empty(),
                     Services.NONE);
 
     /**

@@ -16,16 +16,18 @@ import java.util.Optional;
 
 /**
  * The workloads in a member that this federation could take over: those that another federation
- * applied, that the member offers with an annotation, or that have left {@link OrphanedPods}. Not
- * thread-safe.
+ * applied, that the member offers with an annotation or a label, or that have left {@link
+ * OrphanedPods}. Not thread-safe.
  */
 final class AdoptableIndex {
     private final FederationUid federation;
+    private final WorkloadRules rules;
     private final Map<String, Integer> workloads = new HashMap<>();
     private final Map<String, Long> orphans = new HashMap<>();
     private PersistentMap<String, Integer> replicas = PersistentMap.empty();
 
-    AdoptableIndex(FederationUid federation) {
+    AdoptableIndex(FederationUid federation, WorkloadRules rules) {
+        this.rules = rules;
         this.federation = federation;
     }
 
@@ -36,21 +38,30 @@ final class AdoptableIndex {
 
     /** Follows a change of an object of any type. */
     void onChanged(ResourceType type, Optional<Document> before, Optional<Document> after) {
-        if (DesiredObject.isWorkload(type) || type.equals(ResourceType.CRON_JOBS)) {
-            before.filter(this::isAdoptable).ifPresent(object -> count(object, -1));
-            after.filter(this::isAdoptable).ifPresent(object -> count(object, 1));
+        if (DesiredObject.isWorkload(type)
+                || type.equals(ResourceType.CRON_JOBS)
+                || rules.interpreter(type).isPresent()) {
+            before.filter(this::isAdoptable).ifPresent(object -> count(type, object, -1));
+            after.filter(this::isAdoptable).ifPresent(object -> count(type, object, 1));
         }
     }
 
     boolean isAdoptable(Document object) {
-        return (ManagedMetadata.isAdoptable(object, federation)
-                        && !object.has("metadata", "ownerReferences"))
+        boolean isOffered =
+                ManagedMetadata.isAdoptable(object, federation)
+                        || (rules.adoption().selects(object)
+                                && !ManagedMetadata.isManagedBy(object, federation));
+        return (isOffered && !object.has("metadata", "ownerReferences"))
                 || OrphanedPods.isOrphaning(object)
                 || OrphanedPods.formerOwner(object).isPresent();
     }
 
-    private void count(Document object, int sign) {
-        int own = object.at("spec", "replicas").asInt(1);
+    private void count(ResourceType type, Document object, int sign) {
+        int own =
+                rules.interpreter(type)
+                        .map(interpreter -> interpreter.replicas(object))
+                        .orElseGet(() -> object.at("spec", "replicas"))
+                        .asInt(1);
         Optional<String> formerOwner = OrphanedPods.formerOwner(object);
         String id =
                 formerOwner.orElseGet(() ->

@@ -130,6 +130,11 @@ final class CachedFields {
                 object.at("metadata", "labels"),
                 root.withObject("/metadata/labels"),
                 ManagedMetadata.FEDERATION);
+        // The MemberCluster may come to offer a workload for adoption by any label.
+        if (!type.equals(ResourceType.VOLUME_CLAIMS)
+                && !object.has("metadata", "ownerReferences")) {
+            copyFields(object.at("metadata"), root.withObject("/metadata"), "labels");
+        }
         if (WorkloadAdoption.isAllowedBy(object)) {
             root.withObject("/metadata/annotations").put(WorkloadAdoption.ANNOTATION, "true");
         }

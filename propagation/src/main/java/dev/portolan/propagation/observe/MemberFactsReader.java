@@ -7,11 +7,9 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.propagation.apply.MemberFacts;
-import dev.portolan.propagation.apply.ResourceTypeResolver;
 
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
@@ -33,6 +31,7 @@ final class MemberFactsReader {
      * @param changed the keys that differ between the two snapshots
      */
     static MemberFacts next(
+            WorkloadRules rules,
             MemberFacts facts,
             MemberSnapshot before,
             MemberSnapshot after,
@@ -53,7 +52,7 @@ final class MemberFactsReader {
                 differs.test(
                                 ResourceType.AUTOSCALERS::equals,
                                 autoscaler -> autoscaler.at("spec", "scaleTargetRef"))
-                        ? autoscalers(after)
+                        ? autoscalers(after, rules)
                         : facts.autoscalers(),
                 adoptable,
                 differs.test(ResourceType.VOLUME_CLAIMS::equals, BoundClaims::holdsData)
@@ -62,15 +61,13 @@ final class MemberFactsReader {
                 usedObjects);
     }
 
-    private static Map<ResourceKey, String> autoscalers(MemberSnapshot snapshot) {
+    private static Map<ResourceKey, String> autoscalers(
+            MemberSnapshot snapshot, WorkloadRules rules) {
         Map<ResourceKey, String> autoscalers = new HashMap<>();
         for (Document autoscaler : snapshot.all(ResourceType.AUTOSCALERS)) {
             JsonNode target = autoscaler.at("spec", "scaleTargetRef");
             ResourceType type =
-                    ResourceTypeResolver.resolve(
-                            target.path("apiVersion").asText(),
-                            target.path("kind").asText(),
-                            List.of());
+                    rules.typeOf(target.path("apiVersion").asText(), target.path("kind").asText());
             autoscalers.merge(
                     new ResourceKey(type, autoscaler.namespace(), target.path("name").asText()),
                     autoscaler.name(),

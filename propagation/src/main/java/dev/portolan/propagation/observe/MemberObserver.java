@@ -1,5 +1,7 @@
 package dev.portolan.propagation.observe;
 
+import com.google.common.collect.Sets;
+
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.MembersOptions;
@@ -14,6 +16,7 @@ import dev.portolan.members.informer.MemberWatches;
 import dev.portolan.members.informer.MemberWatches.SyncRequirement;
 import dev.portolan.members.informer.ResourceWatch;
 import dev.portolan.model.autoscale.MemberWorkloads;
+import dev.portolan.model.cluster.AdoptionScope;
 import dev.portolan.model.cluster.Gateway;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.collection.PersistentMap;
@@ -22,6 +25,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.workload.CustomKind;
 import dev.portolan.model.workload.ServiceRef;
 import dev.portolan.propagation.ExportSettings;
 import dev.portolan.propagation.apply.DesiredState;
@@ -294,7 +298,8 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
             DesiredState desiredState,
             Map<ServiceRef, ExportSettings> exports,
             Optional<Gateway> gateway,
-            Set<ResourceType> appliedTypes) {}
+            Set<ResourceType> appliedTypes,
+            AdoptionScope adoption) {}
 
     /**
      * Updates the member's view from the informer caches.
@@ -305,20 +310,17 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
         if (!connected) {
             return false;
         }
-        context.appliedTypes()
-                .forEach(type -> watch(type, federationSelector(), SyncRequirement.OPTIONAL));
-        context.desiredState()
-                .types()
-                .forEach(type -> watch(type, federationSelector(), SyncRequirement.OPTIONAL));
+        var rules = new WorkloadRules(context.adoption(), context.desiredState().customKinds());
+        watchPropagatedTypes(context, rules);
         MemberSnapshot snapshot = watches.snapshot();
         if (!snapshot.synced()) {
             return false;
         }
         Instant now = clock.instant();
         MemberViewUpdater views =
-                updater == null || probation.isDueToEnd(now)
+                updater == null || !updater.rules().equals(rules) || probation.isDueToEnd(now)
                         ? new MemberViewUpdater(
-                                connection.member(), federation, probation::readyLimit)
+                                connection.member(), federation, rules, probation::readyLimit)
                         : updater;
         updater = null; // An updater that throws is not used again.
         probation.recordObservation(snapshot.all(ResourceType.PODS), now);
@@ -343,6 +345,24 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                     "the member's inventory is invalid and was ignored: " + quarantineReason);
         }
         return true;
+    }
+
+    /** Custom workloads are watched like built-in ones: all of them, since any may be adoptable. */
+    private void watchPropagatedTypes(Context context, WorkloadRules rules) {
+        PersistentMap<ResourceType, CustomKind> kinds = context.desiredState().customKinds();
+        connection.preferStorageVersions(kinds);
+        Set<ResourceType> workloads =
+                Sets.filter(rules.kinds().keySet(), type -> rules.interpreter(type).isPresent());
+        for (ResourceType type :
+                Sets.union(
+                        workloads,
+                        Sets.union(context.appliedTypes(), context.desiredState().types()))) {
+            Map<String, String> labels = workloads.contains(type) ? Map.of() : federationSelector();
+            if (kinds.containsKey(type) && !alwaysWatches(type)) {
+                watches.dropIfOutdated(type, labels);
+            }
+            watch(type, labels, SyncRequirement.OPTIONAL);
+        }
     }
 
     /** Returns true if an object is in the informer caches, whether or not it has been observed. */

@@ -54,6 +54,7 @@ final class MemberViewUpdater {
 
     private final ClusterName member;
     private final FederationUid federation;
+    private final WorkloadRules rules;
     private final ToIntFunction<List<Document>> readyLimit;
     private final AdoptableIndex adoptable;
     private final PodIndex pods = new PodIndex();
@@ -89,11 +90,17 @@ final class MemberViewUpdater {
     MemberViewUpdater(
             ClusterName member,
             FederationUid federation,
+            WorkloadRules rules,
             ToIntFunction<List<Document>> readyLimit) {
         this.member = member;
         this.federation = federation;
         this.readyLimit = readyLimit;
-        adoptable = new AdoptableIndex(federation);
+        this.rules = rules;
+        adoptable = new AdoptableIndex(federation, rules);
+    }
+
+    WorkloadRules rules() {
+        return rules;
     }
 
     /**
@@ -127,6 +134,7 @@ final class MemberViewUpdater {
         outdatedServices.forEach(this::updateService);
         facts =
                 MemberFactsReader.next(
+                        rules,
                         facts,
                         before.snapshot(),
                         next.snapshot(),

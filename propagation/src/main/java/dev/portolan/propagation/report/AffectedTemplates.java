@@ -4,7 +4,6 @@ import com.google.common.collect.Sets;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.collection.PersistentMap;
-import dev.portolan.model.collection.PersistentSet;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceRanges;
@@ -46,7 +45,7 @@ final class AffectedTemplates {
         namespaces.forEach(namespace ->
                 keys.addAll(
                         ResourceRanges.inNamespace(after.controls().awaitingStart(), namespace)));
-        PersistentSet.changedElements(before.customStatusTypes(), after.customStatusTypes())
+        PersistentMap.changedKeys(before.intents().customKinds(), after.intents().customKinds())
                 .forEach(
                         type -> keys.addAll(ResourceRanges.ofType(after.objects().keySet(), type)));
         for (ClusterName member : change.members()) {

@@ -11,6 +11,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
+import dev.portolan.model.workload.CustomKind;
 import dev.portolan.propagation.apply.DesiredObject;
 import dev.portolan.propagation.apply.ManifestCache;
 import dev.portolan.propagation.apply.OverrideFailure;
@@ -48,7 +49,11 @@ final class TemplateStatusPlanner {
     /** Returns true if the templates of a type get their status from the members. */
     static boolean isAggregated(ResourceType type, FederationSnapshot snapshot) {
         return TemplateStatusAggregator.TYPES.contains(type)
-                || snapshot.customStatusTypes().contains(type);
+                || snapshot.intents()
+                        .customKinds()
+                        .find(type)
+                        .filter(CustomKind::hasStatus)
+                        .isPresent();
     }
 
     /**
@@ -116,6 +121,11 @@ final class TemplateStatusPlanner {
         Optional<StagedStatus> staged =
                 snapshot.staging().workload(template.key()).flatMap(StagedStatus::of);
         var input = new StatusAggregationInput(desired, views, allUpToDate, now, staged);
+        if (Stream.concat(Stream.of(template.content()), input.copies().values().stream())
+                .anyMatch(object ->
+                        snapshot.intents().needsConversion(template.key().type(), object))) {
+            return Optional.empty(); // The status of one version does not fit another.
+        }
         return TemplateStatusAggregator.next(input)
                 .map(changed -> update(desired.template(), changed));
     }

@@ -2,6 +2,7 @@ package dev.portolan.propagation.runtime;
 
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
+import dev.portolan.model.cluster.AdoptionScope;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.collection.PersistentMap;
@@ -50,6 +51,7 @@ record ObservationReconciler(LeaderContext leader, MemberSessions sessions)
                         .filter(key -> change.changes(snapshot -> fieldsOf(key, snapshot)))
                         .toList();
         if (change.isFirst()
+                || change.changes(snapshot -> snapshot.intents().customKinds())
                 || change.changes(snapshot -> snapshot.services().exports())
                 || (!reread.isEmpty() && change.changes(snapshot -> snapshot.intents().types()))) {
             return sessions.byMember.keySet();
@@ -90,7 +92,11 @@ record ObservationReconciler(LeaderContext leader, MemberSessions sessions)
                                 snapshot.services().exports(),
                                 member.flatMap(found -> found.spec().gateway()),
                                 member.map(found -> AppliedTypes.read(found.status()))
-                                        .orElse(Set.of())))) {
+                                        .orElse(Set.of()),
+                                snapshot.members()
+                                        .find(name)
+                                        .map(FederationSnapshot.Member::adoption)
+                                        .orElse(AdoptionScope.NONE)))) {
             return ReconcileResult.after(SYNC_POLL_INTERVAL);
         }
         MemberView after = leader.views().view(name);

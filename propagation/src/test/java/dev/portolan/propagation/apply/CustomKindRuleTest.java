@@ -13,6 +13,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.CustomKind;
 
 import org.junit.jupiter.api.Test;
 
@@ -54,6 +55,7 @@ class CustomKindRuleTest {
 
     private final Map<ResourceKey, Document> live = new HashMap<>();
     private final Map<ResourceType, String> unwatchable = new HashMap<>();
+    private final Map<ResourceKey, String> autoscalers = new HashMap<>();
     private List<Placement> placements = List.of(placement(2, 1));
 
     @Test
@@ -106,6 +108,20 @@ class CustomKindRuleTest {
         assertThat(plan().applies().getFirst().body().text("spec", "size")).isEqualTo("6");
     }
 
+    @Test
+    void anAutoscalerInTheMemberOwnsTheCountInTheFieldOfTheKind() {
+        autoscalers.put(EDGE.key(), "edge");
+        CopyPlan.Apply apply = plan().applies().getFirst();
+        Document scaled = apply.body().edit(root -> root.withObject("/spec").put("size", 5));
+        live.put(EDGE.key(), scaled);
+
+        assertThat(plan().applies()).isEmpty();
+        assertThat(
+                        new ApplyGuard(apply, AdoptionScope.NONE)
+                                .retainMemberFields(apply.body(), scaled))
+                .isEqualTo(scaled);
+    }
+
     private ApplyPlan plan() {
         return ApplyPlan.of(context(), Map.of());
     }
@@ -127,12 +143,17 @@ class CustomKindRuleTest {
                         NamespaceHolds.NONE);
         return new ApplyContext(
                 aCluster("fra").build(),
-                desired,
+                desired.withKind(
+                        PROXIES,
+                        Optional.of(
+                                CustomKind.of(
+                                        DEFINITION.content(),
+                                        _ -> Optional.of(INTERPRETER.content())))),
                 Map.of(),
                 live,
                 Map.of(),
                 new MemberFacts(
-                        desired.types(), unwatchable, Map.of(), Map.of(), Map.of(), Set.of()),
+                        desired.types(), unwatchable, autoscalers, Map.of(), Map.of(), Set.of()),
                 AdoptionScope.NONE,
                 PropagationControls.NONE);
     }

@@ -155,7 +155,7 @@ final class FullControlledPlanner {
                 drift,
                 key,
                 newBaselines.getOrDefault(key, oldBaselines.getOrDefault(key, Set.of())),
-                apply.autoscaled());
+                apply.autoscaledField());
         if (drift.isEmpty()) {
             return Optional.empty();
         }

@@ -336,7 +336,11 @@ final class FullPlanner {
             baseline = DriftDetector.droppedZeroPaths(body, live);
             input.newDriftBaselines().put(key, baseline);
         }
-        DriftDetector.removeExcused(drift, key, baseline == null ? Set.of() : baseline, autoscaled);
+        DriftDetector.removeExcused(
+                drift,
+                key,
+                baseline == null ? Set.of() : baseline,
+                Optional.of("spec.replicas").filter(_ -> autoscaled));
         return drift.isEmpty()
                 ? Optional.empty()
                 : Optional.of("was changed in the member at " + String.join(", ", drift));

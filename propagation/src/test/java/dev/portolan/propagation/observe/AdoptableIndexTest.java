@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 
 class AdoptableIndexTest {
-    private final AdoptableIndex index = new AdoptableIndex(FEDERATION);
+    private final AdoptableIndex index = new AdoptableIndex(FEDERATION, WorkloadRules.NONE);
 
     @Test
     void countsOrphanedPodsUntilTheyAreAdoptedOrGone() {

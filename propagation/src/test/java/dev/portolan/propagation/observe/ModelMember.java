@@ -63,7 +63,7 @@ public final class ModelMember {
     }
 
     private MemberViewUpdater newBuilder() {
-        return new MemberViewUpdater(name, FEDERATION, _ -> Integer.MAX_VALUE);
+        return new MemberViewUpdater(name, FEDERATION, WorkloadRules.NONE, _ -> Integer.MAX_VALUE);
     }
 
     public List<ResourceKey> keys() {

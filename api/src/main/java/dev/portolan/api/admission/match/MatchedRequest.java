@@ -9,6 +9,7 @@ import com.google.common.base.Suppliers;
 
 import dev.portolan.api.convert.KindConversion;
 import dev.portolan.api.schema.ServedKind;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceType;
 
@@ -37,7 +38,7 @@ public final class MatchedRequest {
 
     private JsonNode toMatchedVersion(JsonNode object) {
         return object instanceof ObjectNode root && needsConversion()
-                ? KindConversion.of(kind).toRequested(root.deepCopy())
+                ? KindConversion.of(kind).toRequested(throughWebhook(root.deepCopy(), kind))
                 : object;
     }
 
@@ -48,9 +49,16 @@ public final class MatchedRequest {
     public ObjectNode toRequestVersion(ObjectNode object) {
         return needsConversion()
                 ? KindConversion.of(kind)
-                        .toStored(object)
+                        .toStored(throughWebhook(object, request.kinds().stored()))
                         .put("apiVersion", request.kinds().stored().apiVersion())
                 : object;
+    }
+
+    private static ObjectNode throughWebhook(ObjectNode object, ServedKind target) {
+        return target.conversionWebhook()
+                .map(webhook ->
+                        webhook.convert(Document.wrap(object), target.apiVersion()).mutableCopy())
+                .orElse(object);
     }
 
     private boolean needsConversion() {

@@ -1,22 +1,14 @@
 package dev.portolan.api.admission.webhook;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 
 import dev.portolan.api.admission.match.MatchedRequest;
 import dev.portolan.api.protocol.ResponseJson;
-import dev.portolan.model.net.Pem;
+import dev.portolan.api.protocol.WebhookHttp;
 
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -29,12 +21,6 @@ import java.util.concurrent.TimeoutException;
  * last byte, and the response has a size limit. Redirects are not followed.
  */
 final class WebhookCall implements AutoCloseable {
-    static final int MAX_RESPONSE_BYTES = 3 * 1024 * 1024;
-    private static final int MAX_CLIENTS = 64;
-
-    /** Clients by CA bundle. One that is evicted stops its thread when it is collected. */
-    private static final Cache<String, HttpClient> CLIENTS =
-            CacheBuilder.newBuilder().maximumSize(MAX_CLIENTS).build();
 
     private final Webhook webhook;
     private final String uid = UUID.randomUUID().toString();
@@ -46,7 +32,9 @@ final class WebhookCall implements AutoCloseable {
     /** Sends the review, and returns without waiting. */
     WebhookCall(Webhook webhook, MatchedRequest request) {
         this.webhook = webhook;
-        this.exchange = send(review(request));
+        this.exchange =
+                WebhookHttp.post(
+                        webhook.url(), webhook.caBundle(), webhook.timeout(), review(request));
         this.result =
                 exchange.copy()
                         .orTimeout(webhook.timeout().toMillis(), TimeUnit.MILLISECONDS)
@@ -64,38 +52,6 @@ final class WebhookCall implements AutoCloseable {
                         .put("kind", "AdmissionReview")
                         .put("apiVersion", webhook.reviewVersion())
                         .set("request", request));
-    }
-
-    private CompletableFuture<HttpResponse<byte[]>> send(byte[] review) {
-        try {
-            URI url = URI.create(webhook.url() + "?timeout=" + webhook.timeout().toSeconds() + "s");
-            HttpRequest request =
-                    HttpRequest.newBuilder(url)
-                            .timeout(webhook.timeout())
-                            .header("Content-Type", "application/json")
-                            .header("Accept", "application/json")
-                            .POST(HttpRequest.BodyPublishers.ofByteArray(review))
-                            .build();
-            return CLIENTS.asMap()
-                    .computeIfAbsent(webhook.caBundle(), WebhookCall::newClient)
-                    .sendAsync(
-                            request,
-                            HttpResponse.BodyHandlers.limiting(
-                                    HttpResponse.BodyHandlers.ofByteArray(), MAX_RESPONSE_BYTES));
-        } catch (IllegalArgumentException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-    }
-
-    private static HttpClient newClient(String caBundle) {
-        // With HTTP/1.1, cancelling a call closes its connection, so a dead one is not used again.
-        HttpClient.Builder client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
-        if (!caBundle.isEmpty()) {
-            client.sslContext(
-                    Pem.sslContextTrusting(
-                            "caBundle", new String(Base64.getDecoder().decode(caBundle), UTF_8)));
-        }
-        return client.build();
     }
 
     Webhook webhook() {

@@ -112,7 +112,11 @@ public record ObjectRenderer(
             list.set("columnDefinitions", columns());
         }
         list.putArray(format == ResponseFormat.TABLE ? "rows" : "items");
-        var chunks = new ListEncoder(list, page.items(), this::encodeItem);
+        var chunks =
+                new ListEncoder(
+                        list,
+                        VersionConversion.throughWebhook(kind, page.items()),
+                        this::encodeItem);
         return ApiResponse.json(chunks, chunks.isSingleChunk(), warnings);
     }
 

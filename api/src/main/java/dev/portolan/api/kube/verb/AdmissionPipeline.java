@@ -9,10 +9,12 @@ import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.protocol.StatusCause;
+import dev.portolan.api.schema.KindLookup;
 import dev.portolan.api.schema.SchemaDefaults;
 import dev.portolan.api.schema.SchemaValidator;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.schema.ValidationReport;
+import dev.portolan.api.schema.VersionConversion;
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.api.validation.KindValidator;
 import dev.portolan.model.resource.Document;
@@ -32,13 +34,16 @@ final class AdmissionPipeline {
     private final WriteAuthorizer authorizer;
     private final OverrideAdmission overrides;
     private final TranslationAdmission translation;
+    private final KindLookup kinds;
 
     AdmissionPipeline(
             List<AdmissionCheck> admissionChecks,
             AdmissionCheck.ObjectLister objectLister,
             WriteAuthorizer authorizer,
             OverrideAdmission overrides,
-            TranslationAdmission translation) {
+            TranslationAdmission translation,
+            KindLookup kinds) {
+        this.kinds = kinds;
         this.overrides = overrides;
         this.admissionChecks = List.copyOf(admissionChecks);
         this.objectLister = objectLister;
@@ -110,9 +115,10 @@ final class AdmissionPipeline {
 
         List<String> warnings = new ArrayList<>(earlierWarnings);
         warnings.addAll(valid.warnings());
+        var written = new AdmissionCheck.Input(kind, document, old, objectLister);
+        Optional<AdmissionCheck.Input> converted = inStorageVersion(written);
         for (AdmissionCheck admission : admissionChecks) {
-            AdmissionCheck.Review review =
-                    admission.review(new AdmissionCheck.Input(kind, document, old, objectLister));
+            AdmissionCheck.Review review = admission.review(converted.orElse(written));
             causes.addAll(review.causes());
             warnings.addAll(review.warnings());
         }
@@ -121,12 +127,34 @@ final class AdmissionPipeline {
                 authorizer.authorize(
                         new ObjectWrite(resourceRequest.caller(), kind.type(), document, old),
                         warnings::add);
-        warnings.addAll(overrides.check(resourceRequest, authorized, old));
+        warnings.addAll(
+                overrides.check(
+                        resourceRequest,
+                        converted.map(AdmissionCheck.Input::object).orElse(authorized),
+                        converted.orElse(written).oldObject()));
         Document admitted =
                 translation.admit(
                         new ObjectWrite(resourceRequest.caller(), kind.type(), authorized, old),
                         warnings::add);
         return new AdmittedObject(admitted, warnings);
+    }
+
+    /**
+     * Returns a write as quotas, interpreters and overrides will read it, if a webhook converts it.
+     */
+    private Optional<AdmissionCheck.Input> inStorageVersion(AdmissionCheck.Input written) {
+        ServedKind kind = written.kind();
+        if (kind.conversionWebhook().isEmpty()) {
+            return Optional.empty();
+        }
+        Document stored = VersionConversion.stored(kind, written.object());
+        rejectIfInvalid(kind, stored, MetadataValidator.validate(kind, stored.at("metadata")));
+        return Optional.of(
+                new AdmissionCheck.Input(
+                        kinds.byKind(stored.apiVersion(), kind.kind()).orElse(kind),
+                        stored,
+                        written.oldObject().map(old -> VersionConversion.stored(kind, old)),
+                        objectLister));
     }
 
     /**

@@ -12,15 +12,16 @@ import dev.portolan.api.patch.FieldManager;
 import dev.portolan.api.patch.ServerSideApply;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.protocol.FailureStatus;
 import dev.portolan.api.protocol.StatusCause;
+import dev.portolan.api.schema.VersionConversion;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.StoredObject;
 
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -66,12 +67,12 @@ final class ApplyHandler {
         ObjectNode body = parseConfig(request);
         MetadataRules.reconcileWithPath(request, request.name(), body);
         requireNoManagedFields(body);
-        AdmissionPipeline.Decoded decoded =
-                AdmissionPipeline.decode(request.requestedKind(), body, request.request());
-        ObjectNode config = decoded.object();
+        // As in Kubernetes, an apply refuses unknown fields whatever fieldValidation says.
+        ApiRequest strict = request.request().withParameter("fieldValidation", "Strict");
+        ObjectNode config =
+                AdmissionPipeline.decode(request.requestedKind(), body, strict).object();
         retainWritableFields(request, config);
-        return applyWithRetry(request, config, decoded.warnings())
-                .toResponse(request, clock.instant());
+        return applyWithRetry(request, config).toResponse(request, clock.instant());
     }
 
     /** Returns the body of an apply request, which must name its field manager. */
@@ -92,13 +93,13 @@ final class ApplyHandler {
     }
 
     /** Applies a decoded configuration, and merges again after a concurrent write. */
-    WriteResult applyWithRetry(ResourceRequest request, ObjectNode config, List<String> warnings) {
+    WriteResult applyWithRetry(ResourceRequest request, ObjectNode config) {
         for (int attempt = request.isDryRun() ? 1 : 0;
                 attempt < OptimisticStore.MAX_ATTEMPTS;
                 attempt++) {
             Optional<StoredObject> current =
                     store.readForAttempt(request.key(), attempt)
-                            .map(stored -> CustomResourceRules.forUpdate(request, stored));
+                            .map(stored -> VersionConversion.served(request.kind(), stored));
             if (current.isPresent() && !matchesResourceVersion(config, current.get())) {
                 if (attempt == 0) {
                     continue; // The local copy may be stale. Retry with a linearizable read.
@@ -107,8 +108,8 @@ final class ApplyHandler {
             }
             Optional<WriteResult> response =
                     current.isPresent()
-                            ? update(request, current.get(), config, warnings)
-                            : create(request, config, warnings);
+                            ? update(request, current.get(), config)
+                            : create(request, config);
             if (response.isPresent()) {
                 return response.get();
             }
@@ -131,8 +132,7 @@ final class ApplyHandler {
         return expected.isEmpty() || expected.equals(current.revision().toString());
     }
 
-    private Optional<WriteResult> create(
-            ResourceRequest request, ObjectNode config, List<String> warnings) {
+    private Optional<WriteResult> create(ResourceRequest request, ObjectNode config) {
         if (!request.subresource().isEmpty()) {
             throw ApiErrors.notFound(request.key());
         }
@@ -153,7 +153,7 @@ final class ApplyHandler {
         AdmittedObject admitted = createHandler.admitNew(request, body, now);
         try {
             StoredObject created = createHandler.persist(request, admitted.content());
-            return Optional.of(resultOf(201, created, warnings, admitted));
+            return Optional.of(new WriteResult(201, created, admitted.warnings()));
         } catch (ApiException e) {
             if (e.status().reason().equals("AlreadyExists")) {
                 // A concurrent request created the object. Retry as an update.
@@ -164,10 +164,7 @@ final class ApplyHandler {
     }
 
     private Optional<WriteResult> update(
-            ResourceRequest request,
-            StoredObject current,
-            ObjectNode config,
-            List<String> warnings) {
+            ResourceRequest request, StoredObject current, ObjectNode config) {
         Instant now = clock.instant();
         Document old = current.content();
         KindConversion conversion = request.conversion();
@@ -186,14 +183,7 @@ final class ApplyHandler {
         AdmittedObject admitted = pipeline.admit(request, next, Optional.of(old), List.of());
         return updateHandler
                 .persist(request, current, admitted.content())
-                .map(object -> resultOf(200, object, warnings, admitted));
-    }
-
-    private static WriteResult resultOf(
-            int code, StoredObject object, List<String> warnings, AdmittedObject admitted) {
-        List<String> allWarnings = new ArrayList<>(warnings);
-        allWarnings.addAll(admitted.warnings());
-        return new WriteResult(code, object, allWarnings);
+                .map(object -> new WriteResult(200, object, admitted.warnings()));
     }
 
     private static Document mergeConfig(

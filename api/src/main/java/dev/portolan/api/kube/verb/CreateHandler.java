@@ -11,7 +11,9 @@ import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.CustomKind;
 
 import java.time.Instant;
 import java.time.InstantSource;
@@ -55,7 +57,8 @@ final class CreateHandler {
     /** Implements {@link VerbDispatcher#dryRunCreate}. */
     Document dryRunCreate(ResourceRequest request, ObjectNode object) {
         MetadataRules.reconcileWithPath(request, request.name(), object);
-        return admitNew(request, object, clock.instant()).content();
+        return VersionConversion.stored(
+                request.kind(), admitNew(request, object, clock.instant()).content());
     }
 
     private ApiResponse.Buffered create(ResourceRequest request, ObjectNode body) {
@@ -143,12 +146,35 @@ final class CreateHandler {
         ObjectLimits.checkServed(request.kind(), content, Document.empty());
         ResourceKey key = request.key(content.name());
         if (!request.isDryRun()) {
-            return store.create(key, content);
+            StoredObject created = store.create(key, content);
+            request.kind()
+                    .applied()
+                    .ifPresent(
+                            applied -> undoIfUndefined(created, applied.definition().revision()));
+            return created;
         }
         if (store.readForAttempt(key, 1).isPresent()) {
             throw ApiErrors.alreadyExists(key);
         }
         return DryRunResult.record(OptimisticStore.dryRunObject(key, content));
+    }
+
+    /**
+     * Removes a new custom object if its definition was deleted during the request. A deletion that
+     * this node does not see yet follows the object in the log, and so finds it.
+     */
+    private void undoIfUndefined(StoredObject created, Revision admittedUnder) {
+        boolean isDefined =
+                store.readLocal(CustomKind.definitionKey(created.key().type()))
+                        .filter(crd ->
+                                crd.revision().equals(admittedUnder)
+                                        || !(crd.created().isAfter(admittedUnder)
+                                                || ObjectFields.isTerminating(crd.content())))
+                        .isPresent();
+        if (!isDefined) {
+            var _ = store.tryRemove(created);
+            throw CustomResourceRules.definitionIsTerminating(created.key());
+        }
     }
 
     private String randomSuffix() {

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.body.ProtobufBody;
-import dev.portolan.api.body.RequestBodyParser;
 import dev.portolan.api.crd.CrdDefaults;
 import dev.portolan.api.crd.CrdValidator;
 import dev.portolan.api.protocol.ApiErrors;
@@ -16,7 +15,6 @@ import dev.portolan.api.schema.SchemaDefaults;
 import dev.portolan.api.schema.SchemaValidator;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.schema.ValidationReport;
-import dev.portolan.api.schema.VersionConversion;
 import dev.portolan.api.schema.structural.Defaulting;
 import dev.portolan.api.schema.structural.FieldErrors;
 import dev.portolan.api.schema.structural.ObjectValidator;
@@ -25,8 +23,8 @@ import dev.portolan.api.schema.structural.ValuePath;
 import dev.portolan.api.schema.structural.WorkBudget;
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.StoredObject;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -68,32 +66,6 @@ final class CustomResourceRules {
         } catch (ApiException e) {
             return e.status().toResponse().withWarnings(warnings);
         }
-    }
-
-    /**
-     * Returns the stored object in the version of the request that updates it.
-     *
-     * @throws ApiException 409 if that needs a conversion webhook, unless the request replaces the
-     *     object with a manifest
-     */
-    static StoredObject forUpdate(ResourceRequest request, StoredObject stored) {
-        ServedKind kind = request.kind();
-        if (kind.applied().filter(applied -> applied.definition().needsWebhook()).isPresent()
-                && !stored.content().apiVersion().equals(kind.apiVersion())
-                && !isManifestReplacement(request)) {
-            throw ApiErrors.conflict(
-                    stored.key(),
-                    "it was written as %s, and Portolan does not call conversion webhooks; update it in that version, or use kubectl replace with a manifest for %s"
-                            .formatted(stored.content().apiVersion(), kind.apiVersion()));
-        }
-        return VersionConversion.served(kind, stored);
-    }
-
-    /** A body with a UID was read from the server, so it has the fields of the stored version. */
-    private static boolean isManifestReplacement(ResourceRequest request) {
-        return request.method().equals("PUT")
-                && request.subresource().isEmpty()
-                && !RequestBodyParser.parseObject(request.request()).path("metadata").has("uid");
     }
 
     /**
@@ -162,9 +134,7 @@ final class CustomResourceRules {
         }
         AppliedVersion applied = kind.applied().orElseThrow();
         if (old.isEmpty() && applied.definition().terminating()) {
-            throw ApiErrors.forbidden(
-                    request.key(object.name()),
-                    "create not allowed while custom resource definition is terminating");
+            throw definitionIsTerminating(request.key(object.name()));
         }
         FieldErrors errors = new FieldErrors();
         kind.scale().ifPresent(paths -> checkScale(paths, object, errors));
@@ -176,6 +146,11 @@ final class CustomResourceRules {
         } catch (WorkBudget.ExceededException e) {
             return AdmissionCheck.Review.forbidden("<nil>", String.valueOf(e.getMessage()));
         }
+    }
+
+    static ApiException definitionIsTerminating(ResourceKey object) {
+        return ApiErrors.forbidden(
+                object, "create not allowed while custom resource definition is terminating");
     }
 
     private static void checkScale(

@@ -4,13 +4,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.api.convert.KindConversion;
 import dev.portolan.api.defaults.KindDefaults;
+import dev.portolan.api.patch.ApiVersions;
 import dev.portolan.api.patch.FieldManager;
 import dev.portolan.api.patch.ServerSideApply;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.ResponseWarnings;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.resource.Document;
 
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** The maintenance of {@code metadata.managedFields} for writes other than server-side apply. */
 final class ManagedFieldsUpdater {
@@ -51,11 +55,27 @@ final class ManagedFieldsUpdater {
     private static Document recordServed(
             ResourceRequest request, Optional<Document> old, Document next, Instant now) {
         KindConversion conversion = request.conversion();
-        return ServerSideApply.update(
-                request.versions(),
-                old.map(conversion::toRequested),
-                conversion.toRequested(next),
-                new FieldManager(request.fieldManager(), request.subresource()),
-                now);
+        Function<ApiVersions, Document> update =
+                versions ->
+                        ServerSideApply.update(
+                                versions,
+                                old.map(conversion::toRequested),
+                                conversion.toRequested(next),
+                                new FieldManager(request.fieldManager(), request.subresource()),
+                                now);
+        ApiVersions all = request.versions();
+        try {
+            return update.apply(all);
+        } catch (ApiException e) {
+            // As in Kubernetes, an update in the storage version works while the webhook is down.
+            Document updated =
+                    update.apply(
+                            conversion.versionsWithoutWebhook(
+                                    all.ignoredFields(next.apiVersion())));
+            ResponseWarnings.add(
+                    "the managedFields of other versions were not updated: "
+                            + e.status().message());
+            return updated;
+        }
     }
 }

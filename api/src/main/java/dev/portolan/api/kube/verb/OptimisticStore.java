@@ -41,6 +41,11 @@ final class OptimisticStore {
         return found;
     }
 
+    /** Reads an object that the request does not write from this node's copy. */
+    Optional<StoredObject> readLocal(ResourceKey key) {
+        return store.get(key, ReadConsistency.LOCAL);
+    }
+
     /**
      * Creates an object.
      *

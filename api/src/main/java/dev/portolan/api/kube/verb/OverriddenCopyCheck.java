@@ -36,7 +36,9 @@ final class OverriddenCopyCheck {
                 () -> {
                     var named = withIdentity(template, copy);
                     ObjectNode object =
-                            AdmissionPipeline.decode(kind, named, create.request()).object();
+                            AdmissionPipeline.decode(
+                                            create.requestedKind(), named, create.request())
+                                    .object();
                     KindNormalizer.normalize(kind, object);
                     var _ = AdmissionPipeline.validate(create, object, Optional.empty());
                 };
@@ -103,8 +105,8 @@ final class OverriddenCopyCheck {
         return object;
     }
 
-    private static ResourceRequest dryRunCreate(
-            ResourceRequest write, ServedKind kind, Document copy) {
+    /** A custom object is stored in one version, whichever a request or a selector names. */
+    private ResourceRequest dryRunCreate(ResourceRequest write, ServedKind kind, Document copy) {
         var request =
                 new ApiRequest(
                         "POST",
@@ -115,7 +117,11 @@ final class OverriddenCopyCheck {
                         "",
                         new byte[0],
                         write.caller());
-        return new ResourceRequest(kind, copy.namespace(), copy.name(), "", request);
+        ServedKind own =
+                kind.applied()
+                        .flatMap(_ -> dynamic.kinds().byKind(copy.apiVersion(), kind.kind()))
+                        .orElse(kind);
+        return new ResourceRequest(own, copy.namespace(), copy.name(), "", request);
     }
 
     private static Optional<String> refusal(Runnable check) {

@@ -9,6 +9,7 @@ import dev.portolan.api.query.ContinueToken;
 import dev.portolan.api.query.ListPage;
 import dev.portolan.api.query.ListSelector;
 import dev.portolan.api.query.ResourceVersionOptions;
+import dev.portolan.api.schema.VersionConversion;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceList;
 import dev.portolan.model.resource.ResourceStore;
@@ -71,8 +72,15 @@ public final class ReadHandler {
         Optional<ContinueToken> after = request.parameter("continue").map(ContinueToken::parse);
         int limit = ListPage.parseLimit(request);
         ReadResult<ResourceList> collection = readAll(resourceRequest, after);
+        ResourceList all = collection.value();
+        if (selector.fields().dependsOnVersion()) {
+            all =
+                    new ResourceList(
+                            all.revision(),
+                            VersionConversion.throughWebhook(resourceRequest.kind(), all.items()));
+        }
         return new ReadResult<>(
-                ListPage.select(collection.value(), selector, after, limit), collection.warnings());
+                ListPage.select(all, selector, after, limit), collection.warnings());
     }
 
     private ReadResult<ResourceList> readAll(

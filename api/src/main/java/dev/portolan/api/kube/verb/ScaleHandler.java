@@ -91,8 +91,12 @@ final class ScaleHandler {
         if (scale.path("spec").hasNonNull("replicas")) {
             setReplicas(request, config, scale);
         }
-        WriteResult result = applyHandler.applyWithRetry(request, config, List.of());
-        return ApiResponse.json(200, scaleOf(request, result.object().render()))
+        WriteResult result = applyHandler.applyWithRetry(request, config);
+        return ApiResponse.json(
+                        200,
+                        scaleOf(
+                                request,
+                                VersionConversion.served(request.kind(), result.object()).render()))
                 .withWarnings(result.warnings());
     }
 

@@ -72,7 +72,7 @@ final class UpdateHandler {
                 attempt++) {
             StoredObject current =
                     store.readForAttempt(key, attempt)
-                            .map(stored -> CustomResourceRules.forUpdate(request, stored))
+                            .map(stored -> VersionConversion.served(request.kind(), stored))
                             .orElseThrow(() -> ApiErrors.notFound(key));
             ObjectNode served = current.render().mutableCopy();
             KindDefaults.addTo(request.kind(), served);

@@ -72,7 +72,8 @@ public final class VerbDispatcher {
                                 rbacAuthorizer,
                                 dynamic,
                                 new OverriddenCopyCheck(authorizer, dynamic)),
-                        translation);
+                        translation,
+                        dynamicAdmission.kinds());
         this.readHandler = new ReadHandler(store, clock);
         this.createHandler = new CreateHandler(access, pipeline, dynamic, clock, random);
 

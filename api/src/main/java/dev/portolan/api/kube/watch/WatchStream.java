@@ -3,7 +3,10 @@ package dev.portolan.api.kube.watch;
 import dev.portolan.api.flow.ThrottledException;
 import dev.portolan.api.kube.table.ObjectRenderer;
 import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.WatchEventSource;
+import dev.portolan.api.schema.ServedKind;
+import dev.portolan.api.schema.VersionConversion;
 import dev.portolan.model.resource.ResourceList;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.Revision;
@@ -38,6 +41,7 @@ final class WatchStream implements WatchEventSource {
     private final InstantSource clock;
     private final WatchOptions options;
     private final WatchEncoder encoder;
+    private final ServedKind kind;
 
     /** The initial objects that are still to be sent. Sent ones must not stay in memory. */
     private final Deque<StoredObject> initial;
@@ -58,7 +62,8 @@ final class WatchStream implements WatchEventSource {
         this.clock = clock;
         this.options = options;
         this.encoder = new WatchEncoder(renderer, clock);
-        this.initial = new ArrayDeque<>(initial.items());
+        this.kind = renderer.kind();
+        this.initial = new ArrayDeque<>(VersionConversion.throughWebhook(kind, initial.items()));
         this.lastCaughtUpAt = clock.instant();
         this.lastRevision = initial.revision();
     }
@@ -78,6 +83,8 @@ final class WatchStream implements WatchEventSource {
             if (sendInitial(sink)) {
                 streamChanges(subscription, signals, sink);
             }
+        } catch (ApiException e) {
+            sink.send(encoder.error(e.status()));
         }
     }
 
@@ -161,11 +168,27 @@ final class WatchStream implements WatchEventSource {
     private boolean sendAll(List<WatchEvent> events, Sink sink) throws InterruptedException {
         for (WatchEvent event : events) {
             lastRevision = event.revision();
-            if (!send(event, sink)) {
+            if (!send(throughWebhook(event), sink)) {
                 return false;
             }
         }
         return true;
+    }
+
+    /** Converts an event ahead of its encoding, which must not block. */
+    private WatchEvent throughWebhook(WatchEvent event) {
+        boolean selectsByVersion = options.selector().fields().dependsOnVersion();
+        if (kind.conversionWebhook().isEmpty()
+                || (!selectsByVersion
+                        && WatchFilter.eventTypeFor(options.selector(), event).isEmpty())) {
+            return event;
+        }
+        return new WatchEvent(
+                event.type(),
+                event.revision(),
+                VersionConversion.served(kind, event.object()),
+                event.previous()
+                        .map(old -> selectsByVersion ? VersionConversion.served(kind, old) : old));
     }
 
     private boolean send(WatchEvent event, Sink sink) throws InterruptedException {

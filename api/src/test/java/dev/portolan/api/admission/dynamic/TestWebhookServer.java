@@ -8,7 +8,9 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 
+import dev.portolan.api.crd.GadgetConversion;
 import dev.portolan.api.security.CertificateAuthority;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 
 import java.io.IOException;
@@ -27,8 +29,8 @@ import java.util.concurrent.Semaphore;
 
 import javax.net.ssl.SSLContext;
 
-/** An admission webhook on loopback. The path of a request chooses its behaviour. */
-final class TestWebhookServer implements AutoCloseable {
+/** An admission or conversion webhook on loopback. The path of a request chooses its behaviour. */
+public final class TestWebhookServer implements AutoCloseable {
     private final CertificateAuthority authority =
             CertificateAuthority.inMemory("webhook", InstantSource.system());
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -45,7 +47,7 @@ final class TestWebhookServer implements AutoCloseable {
 
     private final CountDownLatch meeting = new CountDownLatch(2);
 
-    TestWebhookServer() throws IOException, GeneralSecurityException {
+    public TestWebhookServer() throws IOException, GeneralSecurityException {
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(
                 authority
@@ -67,10 +69,24 @@ final class TestWebhookServer implements AutoCloseable {
                         Thread.currentThread().interrupt();
                     }
                 });
+        server.createContext(
+                "/convert",
+                exchange -> {
+                    try (exchange) {
+                        byte[] body =
+                                GadgetConversion.answer(
+                                                Document.parse(
+                                                        exchange.getRequestBody().readAllBytes()))
+                                        .toBytes();
+                        exchange.getResponseHeaders().add("Content-Type", "application/json");
+                        exchange.sendResponseHeaders(200, body.length);
+                        exchange.getResponseBody().write(body);
+                    }
+                });
         server.start();
     }
 
-    ObjectNode clientConfig(String path) {
+    public ObjectNode clientConfig(String path) {
         return Json.mapper()
                 .createObjectNode()
                 .put("url", "https://127.0.0.1:" + server.getAddress().getPort() + "/" + path)

@@ -197,6 +197,7 @@ public final class WatchEventClassifier {
 
     private static boolean differsAsTemplate(WatchEvent event) {
         return differs(event, "spec")
+                || differs(event, "apiVersion")
                 || differs(event, "metadata", "labels")
                 || differs(event, "metadata", "annotations")
                 || differs(event, "metadata", "deletionTimestamp")

@@ -1,0 +1,150 @@
+package dev.portolan.api.controller;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.portolan.api.crd.GadgetConversion;
+import dev.portolan.api.kube.InProcessApiClient;
+import dev.portolan.api.kube.verb.TranslationAdmission;
+import dev.portolan.api.schema.KindCatalog;
+import dev.portolan.api.schema.KindRegistry;
+import dev.portolan.api.schema.ServedKind;
+import dev.portolan.api.schema.VersionConversion;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.model.resource.Write;
+import dev.portolan.model.resource.WriteOutcome;
+import dev.portolan.model.workload.CustomKind;
+import dev.portolan.model.workload.WorkloadInterpreter;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Tests a webhook behind the Service {@code ops/hook}, for a kind that is stored in v1. */
+class ConversionWebhookTest {
+    private static final String CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
+    private static final String CRD = CRDS + "/" + GadgetConversion.TYPE;
+    private static final String SERVICE = "{'service': {'namespace': 'ops', 'name': 'hook'}}";
+
+    private final InProcessApiClient api = new InProcessApiClient(false, TranslationAdmission.NONE);
+    private final List<String> called = new ArrayList<>();
+    private final KindCatalog kinds =
+            new KindCatalog(
+                    KindRegistry.federation(),
+                    api.store(),
+                    (member, _, _, review) -> {
+                        called.add(member.value());
+                        if (member.value().equals("broken")) {
+                            throw MemberException.refused(member, "no endpoints");
+                        }
+                        return GadgetConversion.answer(review);
+                    });
+
+    @BeforeEach
+    void defineKindAndMembers() {
+        api.expect(201, "root", "POST", CRDS, GadgetConversion.definition("v1", SERVICE));
+        for (String name : List.of("alien", "broken", "down", "good")) {
+            put(
+                    MemberCluster.key(new ClusterName(name)),
+                    "{'status': {'conditions': [{'type': 'Ready', 'status': '%s'}]}}"
+                            .formatted(name.equals("down") ? "False" : "True"));
+        }
+        put(
+                new ResourceKey(
+                        ResourceType.PLACEMENTS, Namespace.of("ops"), "operator-deployment"),
+                """
+                {'metadata': {'namespace': 'ops', 'name': 'operator-deployment'},
+                 'spec': {'workload': {'apiVersion': 'apps/v1', 'kind': 'Deployment', 'name': 'operator'},
+                   'dependencies': [{'plural': 'services', 'name': 'hook'}],
+                   'clusters': [{'cluster': 'broken'}, {'cluster': 'down'}, {'cluster': 'good'}]}}
+                """);
+    }
+
+    @Test
+    void callsOnlyReadyMembersThatWereGivenTheService() {
+        assertThat(countsInV2(gadget(1), gadget(2))).containsExactly(1, 2);
+        assertThat(countsInV2(gadget(3))).containsExactly(3);
+
+        assertThat(called).containsExactly("broken", "good", "good");
+    }
+
+    @Test
+    void theAnnotationReplacesThePlacedMembers() {
+        api.expect(
+                200,
+                "root",
+                "PATCH",
+                CRD,
+                "{'metadata': {'annotations': {'portolan.dev/conversion-members': 'down,"
+                        + " alien'}}}");
+
+        assertThat(countsInV2(gadget(1))).containsExactly(1);
+        assertThat(called).containsExactly("alien");
+    }
+
+    @Test
+    void aWorkloadIsNotInterpretedUntilItIsConvertedToANewStorageVersion() {
+        StoredObject old = gadget(4);
+        var migrator = new StorageVersionMigrator(api.store(), kinds::current);
+        api.expect(200, "root", "PATCH", CRD, GadgetConversion.definition("v2", SERVICE));
+        assertThatThrownBy(() -> interpreter("").podTemplate(old.content()))
+                .hasMessageContaining("not yet converted");
+
+        StoredObject crd =
+                api.store()
+                        .get(CustomKind.definitionKey(GadgetConversion.TYPE), ReadConsistency.LOCAL)
+                        .orElseThrow();
+        migrator.observe(
+                new WatchEvent(WatchEvent.Type.ADDED, crd.revision(), crd, Optional.empty()),
+                key -> api.store().write(migrator.reconcile(key).writes()));
+
+        Document converted =
+                api.store().get(old.key(), ReadConsistency.LOCAL).orElseThrow().content();
+        assertThat(interpreter("").podTemplate(converted)).isEmpty();
+        assertThat(interpreter("").replicas(converted).asInt()).isEqualTo(4);
+        assertThatThrownBy(() ->
+                        interpreter("\"replicasPath\": \".spec.size\"").podTemplate(converted))
+                .hasMessageContaining("has no field .spec.size");
+    }
+
+    private WorkloadInterpreter interpreter(String spec) {
+        return CustomKind.of(
+                        api.get(CRD).json(),
+                        _ -> Optional.of(Document.parse("{\"spec\": {" + spec + "}}")))
+                .interpreter()
+                .orElseThrow();
+    }
+
+    private List<Integer> countsInV2(StoredObject... objects) {
+        ServedKind v2 = kinds.byKind("convert.example.com/v2", "Gadget").orElseThrow();
+        return VersionConversion.throughWebhook(v2, List.of(objects)).stream()
+                .map(object -> object.content().at("spec", "count").asInt())
+                .toList();
+    }
+
+    private StoredObject gadget(int size) {
+        return put(
+                new ResourceKey(GadgetConversion.TYPE, Namespace.of("default"), "g" + size),
+                "{'apiVersion': 'convert.example.com/v1', 'kind': 'Gadget', 'spec': {'size': %d}}"
+                        .formatted(size));
+    }
+
+    private StoredObject put(ResourceKey key, String json) {
+        return ((WriteOutcome.Written)
+                        api.store()
+                                .write(Write.create(key, Document.parse(json.replace('\'', '"')))))
+                .singleObject();
+    }
+}

@@ -1,0 +1,38 @@
+package dev.portolan.members.view;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import org.junit.jupiter.api.Test;
+
+class ConversionWebhookProxyTest {
+    @Test
+    void reachesOnlyTheServiceThatTheMembersOwnDefinitionNames() {
+        assertThat(path("hook", "hook"))
+                .isEqualTo("api/v1/namespaces/ops/services/https:hook:443/proxy/convert");
+        assertThatThrownBy(() -> path("hook", "vault")).isInstanceOf(MemberException.class);
+        assertThatThrownBy(() -> path("a/../../pods?", "a/../../pods?"))
+                .isInstanceOf(MemberException.class);
+    }
+
+    private static String path(String inMember, String asked) {
+        Document definition =
+                Document.empty()
+                        .edit(root ->
+                                root.withObject("/spec/conversion/webhook/clientConfig/service")
+                                        .put("namespace", "ops")
+                                        .put("name", inMember)
+                                        .put("path", "/convert"));
+        return ConversionWebhookProxy.proxyPath(
+                new ClusterName("fra"),
+                definition,
+                new ResourceKey(ResourceType.SERVICES, Namespace.of("ops"), asked));
+    }
+}
