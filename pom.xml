@@ -108,6 +108,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <fabric8.version>8.0.0</fabric8.version>
+    <java-operator-sdk.version>5.3.2</java-operator-sdk.version>
     <ecs-logging.version>1.7.0</ecs-logging.version>
     <google-protos.version>2.64.1</google-protos.version>
     <!-- From 33.5, Maps.immutableEntry returns a java.util class. Atomix's Kryo reflects on it, which
@@ -676,6 +677,18 @@
         <groupId>io.fabric8</groupId>
         <artifactId>kubernetes-httpclient-vertx-5</artifactId>
         <version>${fabric8.version}</version>
+      </dependency>
+      <!-- For the operator of a lab test, which runs with the libraries of Portolan's image. -->
+      <dependency>
+        <groupId>io.javaoperatorsdk</groupId>
+        <artifactId>operator-framework-core</artifactId>
+        <version>${java-operator-sdk.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.netty</groupId>

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.connect.ApiCatalog;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.workload.WorkloadRef;
@@ -137,10 +138,7 @@ final class OwnerChains {
                 object.has("metadata", "generateName"),
                 object.text("metadata", "creationTimestamp"),
                 isCopy,
-                object.items("metadata", "ownerReferences").stream()
-                        .filter(owner -> owner.path("controller").asBoolean())
-                        .findFirst()
-                        .map(Reference::of));
+                ObjectFields.managingOwner(object).map(Reference::of));
     }
 
     private Optional<Facts> find(Namespace namespace, Reference reference)

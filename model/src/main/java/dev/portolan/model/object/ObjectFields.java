@@ -59,4 +59,18 @@ public final class ObjectFields {
             return Optional.empty();
         }
     }
+
+    /**
+     * Returns the reference to the owner that manages an object: its controller or else its only
+     * owner, if that is a custom object. Operators built on java-operator-sdk name no controller.
+     */
+    public static Optional<JsonNode> managingOwner(Document object) {
+        List<JsonNode> owners = object.items("metadata", "ownerReferences");
+        return owners.stream()
+                .filter(owner ->
+                        owner.path("controller").asBoolean()
+                                || (owners.size() == 1
+                                        && owner.path("apiVersion").asText().contains(".")))
+                .findFirst();
+    }
 }

@@ -8,6 +8,7 @@ import com.google.common.collect.SetMultimap;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.informer.MemberSnapshot;
 import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
@@ -144,11 +145,11 @@ final class PodIndex {
     private static OwnedPod resolve(MemberSnapshot snapshot, ResourceKey podKey, Document pod) {
         ResourceKey key = podKey;
         List<ResourceKey> owners = new ArrayList<>();
-        Optional<JsonNode> owner = controller(pod);
+        Optional<JsonNode> owner = ObjectFields.managingOwner(pod);
         while (owner.isPresent() && owners.size() < MAX_OWNER_DEPTH) {
             key = ownerKey(snapshot, podKey.namespace(), owner.get());
             owners.add(linkTo(key));
-            owner = snapshot.find(key).flatMap(PodIndex::controller);
+            owner = snapshot.find(key).flatMap(ObjectFields::managingOwner);
         }
         return new OwnedPod(pod, key, List.copyOf(owners));
     }
@@ -190,11 +191,5 @@ final class PodIndex {
                                 .isPresent())
                 .findFirst()
                 .orElse(conventional);
-    }
-
-    private static Optional<JsonNode> controller(Document object) {
-        return object.items("metadata", "ownerReferences").stream()
-                .filter(reference -> reference.path("controller").asBoolean())
-                .findFirst();
     }
 }

@@ -12,15 +12,16 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.Map;
 import java.util.Set;
 
 class PodIndexTest {
     @ParameterizedTest
-    @ValueSource(strings = {"shop", ""})
-    void anOperatorsPodBelongsToItsCustomObjectWhateverThePluralAndScope(String namespace) {
+    @CsvSource({"shop, true", "'', true", "shop, false"})
+    void anOperatorsPodBelongsToItsCustomObjectWhateverThePluralAndScope(
+            String namespace, boolean isController) {
         var goose =
                 new ResourceKey(
                         new ResourceType("example.com", "geese"), Namespace.of(namespace), "greta");
@@ -29,9 +30,10 @@ class PodIndexTest {
                 json(
                         """
                         {'metadata': {'namespace': 'shop', 'name': 'greta-0', 'ownerReferences': [
-                           {'apiVersion': 'example.com/v1', 'kind': 'Goose', 'name': 'greta', 'uid': 'u', 'controller': true}]},
+                           {'apiVersion': 'example.com/v1', 'kind': 'Goose', 'name': 'greta', 'uid': 'u', 'controller': %s}]},
                          'spec': {'nodeName': 'node-1'}, 'status': {'phase': 'Running'}}
-                        """);
+                        """
+                                .formatted(isController));
         var snapshot =
                 new MemberSnapshot(
                         Map.of(
