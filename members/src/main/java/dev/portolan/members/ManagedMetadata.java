@@ -35,7 +35,10 @@ public final class ManagedMetadata {
     /** Annotation: the revision of the template that was applied. */
     public static final String REVISION = "portolan.dev/revision";
 
-    /** Annotation: the replicas that Portolan assigned, whatever an autoscaler has set since. */
+    /**
+     * Annotation: the replicas that Portolan assigned, whatever an autoscaler has set since. On a
+     * PodDisruptionBudget, the member's part of it.
+     */
     public static final String SHARE = "portolan.dev/share";
 
     /** Annotation: the names of the override rules that select the object, if any do. */

@@ -144,8 +144,8 @@ public final class FederatedObject {
             // In KubeFed, only an object's own placement decides where it goes.
             annotations.put(PropagationAnnotations.DEPENDENCIES, "false");
         }
-        if (type.kind().equals("HorizontalPodAutoscaler")) {
-            // In KubeFed, each copy scales the workload of its own member.
+        if (Set.of("HorizontalPodAutoscaler", "PodDisruptionBudget").contains(type.kind())) {
+            // In KubeFed, each copy applies to the workload of its own member.
             annotations.put(Autoscaler.PER_MEMBER_ANNOTATION, "true");
         }
         if (!annotations.isEmpty()) {

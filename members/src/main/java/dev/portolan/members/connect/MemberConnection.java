@@ -304,7 +304,16 @@ public final class MemberConnection implements AutoCloseable {
         return change(key, "patch", term, guard, (path, live) -> sendPatch(path, patch, live));
     }
 
-    private MemberApi.Response sendPatch(String path, Document patch, Document existing) {
+    /** Sends a JSON merge patch, fenced like an apply. Returns empty if the object has changed or is gone. */
+public Optional<Document> patchIfUnchanged(ResourceKey key, Document cached, Document patch, Term term) {
+ String action = "patch " + key;
+ requireNoNewerTerm(cached, term, action);
+ String path = resource(key.type()).path(key.namespace().name(), key.name());
+ MemberApi.Response response = sendPatch(path, withFencing(patch, Optional.of(cached), term), cached);
+ return response.code() == 409 ? Optional.empty() : api.bodyIfFound(response, action);
+}
+
+private MemberApi.Response sendPatch(String path, Document patch, Document existing) {
         String version = existing.text("metadata", "resourceVersion");
         return api.send(
                 "PATCH",

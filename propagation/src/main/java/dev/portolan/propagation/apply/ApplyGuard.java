@@ -88,7 +88,7 @@ record ApplyGuard(CopyPlan.Apply apply, AdoptionScope adoption)
     @Override
     public Document retainMemberFields(Document body, Document existing) {
         return IgnoredFields.retain(
-                retainReplicasOrPodSpec(body, existing), existing, apply.ignored());
+                retainReplicasOrPodSpec(BudgetShare.retain(body, existing), existing), existing, apply.ignored());
     }
 
     private Document retainReplicasOrPodSpec(Document body, Document existing) {

@@ -74,7 +74,7 @@ final class DriftDetector {
     }
 
     private Set<String> collectPaths(Document applied, Document live) {
-        compare("", applied.node(), live.node());
+        compare("", BudgetShare.retain(applied, live).node(), live.node());
         paths.removeAll(IGNORED_PATHS);
         if (!paths.isEmpty()) {
             paths.removeAll(Placeholders.filledPaths(applied, live));

@@ -72,7 +72,10 @@ public final class TemplateSanitizer {
                 // may set it.
                 removeAll(metadata, "annotations", Set.of(WorkloadAdoption.ANNOTATION));
                 removeAll(metadata, "annotations", PropagationAnnotations.ALL);
-                removeAll(metadata, "annotations", Set.of(ManagedMetadata.KEEP_FOR));
+                removeAll(
+                        metadata,
+                        "annotations",
+                        Set.of(ManagedMetadata.KEEP_FOR, ManagedMetadata.SHARE));
             }
             DuplicateEntries.resolve(template, root);
             if (apiVersion.startsWith(ResourceType.CLUSTER_ROLES.group() + "/")

@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.workload.JobOutcome;
 import dev.portolan.propagation.apply.DesiredObject;
@@ -15,8 +16,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Finds the members that may still run a workload, although this leader has not seen them yet. A
- * Job or a writer to volumes must not start elsewhere until it has. Pure.
+ * Finds the members that may still run a workload, although this leader has not seen them yet, or
+ * not all their pods in its namespace. A Job or a writer to volumes must not start elsewhere until
+ * it has. Pure.
  */
 final class FormerMembers {
     private FormerMembers() {}
@@ -38,7 +40,11 @@ final class FormerMembers {
                 .filter(name ->
                         snapshot.members()
                                 .find(name)
-                                .filter(member -> isUnobserved(member.cluster(), views.apply(name)))
+                                .filter(member ->
+                                        isUnobserved(
+                                                member.cluster(),
+                                                views.apply(name),
+                                                key.namespace()))
                                 .isPresent())
                 .toList();
     }
@@ -52,10 +58,14 @@ final class FormerMembers {
     }
 
     /** The stored condition holds until this leader has probed the member. */
-    private static boolean isUnobserved(MemberCluster stored, MemberView view) {
+    private static boolean isUnobserved(
+            MemberCluster stored, MemberView view, Namespace namespace) {
         return view.health()
                 .ready()
-                .map(ready -> ready && !view.observed())
+                .map(ready ->
+                        ready
+                                && (!view.observed()
+                                        || view.truncatedNamespaces().contains(namespace)))
                 .orElseGet(stored::isReady);
     }
 }

@@ -336,7 +336,11 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
         updater = views;
         podsByWorkload = views.podsByWorkload();
         String previousReason = statusCache.view(connection.member()).quarantineReason();
-        statusCache.update(connection.member(), view -> view.withObservation(observation));
+        statusCache.update(
+                connection.member(),
+                view ->
+                        view.withObservation(observation)
+                                .withTruncatedNamespaces(watches.budget().truncatedNamespaces()));
         current = true;
         String quarantineReason = statusCache.view(connection.member()).quarantineReason();
         if (!quarantineReason.isEmpty() && !quarantineReason.equals(previousReason)) {

@@ -33,6 +33,8 @@ import java.util.Set;
  * @param problems the reason for each object whose write failed or is deferred
  * @param findings the writes that the propagation controls prevent
  * @param planned whether this leader has planned all objects of the member once
+ * @param onCordonedNodes the workloads with a pod that a node drain has yet to evict
+ * @param truncatedNamespaces the namespaces of which the caches have dropped objects
  */
 @RecordBuilder
 public record MemberView(
@@ -51,7 +53,9 @@ public record MemberView(
         Map<ResourceKey, String> problems,
         MemberFacts facts,
         Map<ResourceKey, ControlFinding> findings,
-        boolean planned)
+        boolean planned,
+        Set<ResourceKey> onCordonedNodes,
+        Set<Namespace> truncatedNamespaces)
         implements MemberViewBuilder.With {
     public MemberView {
         namespaces = PersistentSet.copyOf(namespaces);
@@ -62,6 +66,8 @@ public record MemberView(
         services = PersistentMap.copyOf(services);
         problems = PersistentMap.copyOf(problems);
         findings = PersistentMap.copyOf(findings);
+        onCordonedNodes = PersistentSet.copyOf(onCordonedNodes);
+        truncatedNamespaces = Set.copyOf(truncatedNamespaces);
     }
 
     /** The part of a view that comes from the member's objects. */
@@ -72,7 +78,8 @@ public record MemberView(
             Map<ResourceKey, Document> managedObjects,
             Map<ResourceKey, Document> localObjects,
             Map<ServiceRef, MemberService> services,
-            MemberFacts facts) {}
+            MemberFacts facts,
+            Set<ResourceKey> onCordonedNodes) {}
 
     static MemberView unknown(ClusterName member) {
         return new MemberView(
@@ -91,7 +98,9 @@ public record MemberView(
                 Map.of(),
                 MemberFacts.NONE,
                 Map.of(),
-                false);
+                false,
+                Set.of(),
+                Set.of());
     }
 
     public boolean isReady() {
@@ -129,6 +138,7 @@ public record MemberView(
                         .managedObjects(observation.managedObjects())
                         .localObjects(observation.localObjects())
                         .services(observation.services())
+                        .onCordonedNodes(observation.onCordonedNodes())
                         .facts(observation.facts());
         return switch (observation.inventory()) {
             case MemberInventory.Valid(MemberInventory valid) ->

@@ -58,6 +58,7 @@ final class MemberViewUpdater {
     private final ToIntFunction<List<Document>> readyLimit;
     private final AdoptableIndex adoptable;
     private final PodIndex pods = new PodIndex();
+    private final CordonIndex cordons = new CordonIndex();
     private final UsedObjectIndex usedObjects = new UsedObjectIndex();
     private final InventoryCollector inventory = new InventoryCollector();
 
@@ -118,6 +119,12 @@ final class MemberViewUpdater {
 
         PodIndex.Affected affected = pods.update(next.snapshot(), changed);
         affected.nodes().forEach(inventory::onPodsChanged);
+        Stream.concat(
+                        affected.nodes().stream(),
+                        changed.stream()
+                                .filter(key -> key.type().equals(ResourceType.NODES))
+                                .map(ResourceKey::name))
+                .forEach(node -> cordons.update(node, next.snapshot(), pods));
         outdated.addAll(affected.rootOwners());
         // The first observation covers all that the member has, so it skips the rest of the
         // federation.
@@ -153,7 +160,8 @@ final class MemberViewUpdater {
                 managedObjects,
                 localObjects,
                 services,
-                facts);
+                facts,
+                cordons.owners());
     }
 
     /**

@@ -33,6 +33,8 @@ import dev.portolan.propagation.copies.CopyReconciler;
 import dev.portolan.propagation.copies.DerivedObjectsReconciler;
 import dev.portolan.propagation.copies.ExportReporter;
 import dev.portolan.propagation.desired.FederationFeed;
+import dev.portolan.propagation.disruption.BudgetReconciler;
+import dev.portolan.propagation.disruption.BudgetWriter;
 import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberStatusCache;
 import dev.portolan.propagation.report.MemberStatusReporter;
@@ -171,6 +173,7 @@ public final class MembersRuntime implements AutoCloseable {
                                         term,
                                         sessions::verifiedConnection,
                                         writes)),
+                disruptionBudgets(writes),
                 ofMembers("member-status", term -> new MemberStatusReporter(contextOf(term))),
                 ofReports("template-status", TemplateStatusReporter::new)
                         .withBatchDelay(STATUS_DELAY),
@@ -180,6 +183,18 @@ public final class MembersRuntime implements AutoCloseable {
                         "rollouts",
                         Concurrency.PER_NAMESPACE,
                         term -> new RolloutController(contextOf(term), limitedStore)));
+    }
+
+    private Controller<ResourceKey> disruptionBudgets(MemberWriteObserver writes) {
+        return Controller.of(
+                        "disruption-budgets",
+                        Concurrency.PER_KEY,
+                        term ->
+                                new BudgetReconciler(
+                                        contextOf(term),
+                                        BudgetWriter.fenced(
+                                                sessions::verifiedConnection, term, writes)))
+                .withBatchDelay(STATUS_DELAY);
     }
 
     private static Controller<ClusterName> ofMembers(

@@ -18,9 +18,11 @@ import dev.portolan.members.MembersOptions;
 import dev.portolan.members.connect.ApiCatalog;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -34,6 +36,7 @@ import dev.portolan.propagation.apply.CopyWriter;
 import dev.portolan.propagation.apply.KeptDeletions;
 import dev.portolan.propagation.desired.FederationFeed;
 import dev.portolan.propagation.desired.FederationSnapshot;
+import dev.portolan.propagation.disruption.BudgetReconciler;
 import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberStatusCache;
 import dev.portolan.propagation.observe.MemberView;
@@ -49,6 +52,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -66,6 +70,9 @@ final class ModelFederation implements CopyWriter {
 
     /** Whether a member's watch shows a write only at the next {@link #advance}. */
     boolean watchesLag;
+
+    /** Whether patches of budgets take effect, but time out. */
+    boolean patchesTimeOut;
 
     /** The number of reconciliations of copies up to the latest write. */
     int copiesUntilLatestWrite;
@@ -123,6 +130,10 @@ final class ModelFederation implements CopyWriter {
                                         "template-status",
                                         key -> key,
                                         new TemplateStatusReporter(leader)),
+                                counted(
+                                        "disruption-budgets",
+                                        key -> key,
+                                        new BudgetReconciler(leader, this::patchBudget)),
                                 counted("member-services", key -> key, new ServiceReporter(leader)),
                                 counted(
                                         "rollouts",
@@ -216,6 +227,26 @@ final class ModelFederation implements CopyWriter {
                                 apply,
                                 member.edit(apply.key(), root -> merge(root, apply.body().node())));
         return written(apply.verb() + " " + apply.key(), context, result);
+    }
+
+    private void patchBudget(CopyKey key, Document cached, Document patch) {
+        ModelMember member = members.get(key.member());
+        if (member.find(key.object()).equals(Optional.of(cached))) {
+            var _ =
+                    member.edit(
+                            key.object(),
+                            root -> {
+                                merge(root, patch.node());
+                                root.withObject("/metadata")
+                                        .put(
+                                                "generation",
+                                                cached.at("metadata", "generation").asInt(1) + 1);
+                            });
+            writes.add(key.member() + ": PATCH " + key.object());
+        }
+        if (patchesTimeOut) {
+            throw MemberException.unreachable(key.member(), "timeout");
+        }
     }
 
     private static void merge(ObjectNode target, JsonNode patch) {

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /** Tests a leader that takes over while a workload moves from ams to fra, and sees fra first. */
 class NewLeaderTest {
@@ -76,7 +77,26 @@ class NewLeaderTest {
         federation.advance(Duration.ZERO);
         assertThat(fra.keys().contains(key)).isNotEqualTo(waits);
 
+        federation
+                .leader
+                .views()
+                .put(
+                        federation
+                                .leader
+                                .views()
+                                .view(AMS)
+                                .withTruncatedNamespaces(Set.of(key.namespace())));
         federation.stalledWatches.clear();
+        federation.advance(Duration.ZERO);
+        federation.advance(Duration.ofSeconds(1));
+        assertThat(fra.keys().contains(key))
+                .as("while the cache of ams lacks pods of the namespace")
+                .isNotEqualTo(waits);
+
+        federation
+                .leader
+                .views()
+                .updateIfPresent(AMS, view -> view.withTruncatedNamespaces(Set.of()));
         federation.advance(Duration.ZERO);
         federation.advance(Duration.ofSeconds(1));
         assertThat(fra.keys()).contains(key);

@@ -42,6 +42,7 @@ public final class ModelMember {
                     ResourceType.SERVICES,
                     ResourceType.ENDPOINT_SLICES,
                     ResourceType.VOLUME_CLAIMS,
+                    ResourceType.DISRUPTION_BUDGETS,
                     ResourceType.AUTOSCALERS);
 
     private final ClusterName name;
@@ -68,6 +69,10 @@ public final class ModelMember {
 
     public List<ResourceKey> keys() {
         return List.copyOf(objects.keySet());
+    }
+
+    public Optional<Document> find(ResourceKey key) {
+        return Optional.ofNullable(objects.get(key));
     }
 
     public void toggleReady() {

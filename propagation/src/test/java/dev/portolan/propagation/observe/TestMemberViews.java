@@ -125,7 +125,8 @@ public final class TestMemberViews {
                         view.managedObjects(),
                         view.localObjects(),
                         view.services(),
-                        facts));
+                        facts,
+                        Set.of()));
     }
 
     /** Returns the view as not Ready with the reason {@code Unreachable}. */
@@ -185,6 +186,7 @@ public final class TestMemberViews {
                         copies,
                         Map.of(),
                         services,
-                        view.facts()));
+                        view.facts(),
+                        Set.of()));
     }
 }

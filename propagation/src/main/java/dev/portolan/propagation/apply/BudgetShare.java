@@ -1,0 +1,90 @@
+package dev.portolan.propagation.apply;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.resource.Document;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The fields of a PodDisruptionBudget's copy that hold its member's part of the budget. While the
+ * copy has the annotation {@link ManagedMetadata#SHARE}, they are neither drift nor overwritten by
+ * an apply. Pure.
+ */
+public final class BudgetShare {
+    private static final String MIN_AVAILABLE = "minAvailable";
+    private static final String MAX_UNAVAILABLE = "maxUnavailable";
+    private static final String UNHEALTHY_POLICY = "unhealthyPodEvictionPolicy";
+    private static final List<String> FIELDS =
+            List.of(MIN_AVAILABLE, MAX_UNAVAILABLE, UNHEALTHY_POLICY);
+
+    private BudgetShare() {}
+
+    public static boolean isSetOn(Document copy) {
+        return copy.kind().equals("PodDisruptionBudget")
+                && copy.apiVersion().startsWith("policy/")
+                && ManagedMetadata.share(copy).isPresent();
+    }
+
+    /**
+     * Returns the merge patch that gives a copy a share; empty if it has that share.
+     *
+     * @param amount the copy's {@code maxUnavailable} if {@code isRelative}, or else its {@code
+     *     minAvailable}
+     * @param evictsUnhealthy true to let pods that are not ready go, whatever the template says
+     */
+    public static Optional<Document> assign(
+            Document copy,
+            Document template,
+            boolean isRelative,
+            int amount,
+            boolean evictsUnhealthy) {
+        Document patch =
+                restore(template)
+                        .edit(root -> {
+                            root.withObject("/metadata/annotations")
+                                    .put(ManagedMetadata.SHARE, Integer.toString(amount));
+                            ObjectNode spec =
+                                    root.withObject("/spec")
+                                            .putNull(MIN_AVAILABLE)
+                                            .putNull(MAX_UNAVAILABLE);
+                            spec.put(isRelative ? MAX_UNAVAILABLE : MIN_AVAILABLE, amount);
+                            if (evictsUnhealthy) {
+                                spec.put(UNHEALTHY_POLICY, "AlwaysAllow");
+                            }
+                        });
+        boolean isCurrent =
+                isSetOn(copy)
+                        && FIELDS.stream()
+                                .allMatch(field ->
+                                        copy.at("spec", field)
+                                                .asText("")
+                                                .equals(patch.at("spec", field).asText("")));
+        return isCurrent ? Optional.empty() : Optional.of(patch);
+    }
+
+    /** Returns the merge patch that gives a copy the whole budget of its manifest. */
+    public static Document restore(Document manifest) {
+        return Document.empty()
+                .edit(root -> {
+                    root.withObject("/metadata/annotations").putNull(ManagedMetadata.SHARE);
+                    FIELDS.forEach(field ->
+                            root.withObject("/spec").set(field, manifest.at("spec").get(field)));
+                });
+    }
+
+    /** Returns a manifest with the share of its live copy, if that has one. */
+    static Document retain(Document manifest, Document live) {
+        if (!isSetOn(live)) {
+            return manifest;
+        }
+        return manifest.edit(root -> {
+            ObjectNode spec = root.withObject("/spec").remove(FIELDS);
+            FIELDS.stream()
+                    .filter(field -> live.has("spec", field))
+                    .forEach(field -> spec.set(field, live.at("spec", field)));
+        });
+    }
+}
