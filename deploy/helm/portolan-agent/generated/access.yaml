@@ -25,9 +25,11 @@ rules:
   - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, list, watch, create, patch, delete]}
   - {apiGroups: [networking.k8s.io], resources: [ingresses, networkpolicies], verbs: [get, list, watch, create, patch, delete]}
   - {apiGroups: [scheduling.k8s.io], resources: [priorityclasses], verbs: [get, list, watch, create, patch, delete]}
-  # kubectl logs, exec, attach, cp, port-forward and top through the control cluster
+  # kubectl logs, exec, attach, cp, port-forward, debug and top, and evictions, through the control cluster
   - {apiGroups: [""], resources: [pods/log], verbs: [get]}
   - {apiGroups: [""], resources: [pods/exec, pods/attach, pods/portforward], verbs: [get, create]}
+  - {apiGroups: [""], resources: [pods/eviction], verbs: [create]}
+  - {apiGroups: [""], resources: [pods/ephemeralcontainers], verbs: [patch]}
   - {apiGroups: [metrics.k8s.io], resources: [nodes, pods], verbs: [list]}
   # Conversion webhooks of custom kinds
   - {apiGroups: [""], resources: [services/proxy], verbs: [create]}

@@ -6,7 +6,9 @@ import dev.portolan.members.connect.StreamingClient;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.view.MemberDryRun;
+import dev.portolan.model.view.MemberObjectSource;
 import dev.portolan.model.view.MemberViewPorts;
 
 import java.time.Duration;
@@ -63,6 +65,19 @@ public record MemberLink(
         return new JsonResponse(member(), client.send(method, path, headers, Optional.of(body)));
     }
 
+    /** Sends a user's write, and returns the answer unless it concerns Portolan's account. */
+    MemberObjectSource.Reply write(String method, String path, String contentType, Document body)
+            throws InterruptedException {
+        try (JsonResponse response = send(method, path, contentType, body)) {
+            Document answer = response.document();
+            if (response.status() == 401
+                    || lacksPermission(response.status(), answer.text("message"))) {
+                throw refusal(response.status(), MessageText.abbreviate(answer.text("message")));
+            }
+            return new MemberObjectSource.Reply(response.status(), answer);
+        }
+    }
+
     /** Throws the member's refusal unless the response is a success. */
     void requireSuccess(JsonResponse response) throws InterruptedException {
         if (!response.isSuccess()) {
@@ -72,11 +87,17 @@ public record MemberLink(
 
     /** Returns the error for a response that is not a success. */
     MemberException refusal(JsonResponse response) throws InterruptedException {
-        String message = response.errorMessage();
-        boolean lacksPermission = response.status() == 403 && message.contains("User \"");
+        return refusal(response.status(), response.errorMessage());
+    }
+
+    private static boolean lacksPermission(int status, String message) {
+        return status == 403 && message.contains("User \"");
+    }
+
+    private MemberException refusal(int status, String message) {
         return MemberException.refused(
                 member(),
-                lacksPermission
+                lacksPermission(status, message)
                         ? "Portolan's account in the member lacks a permission: "
                                 + message
                                 + "; "

@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Lists, watches and deletes members' objects, and finds the template behind each. */
+/** Lists, watches and changes members' objects, and finds the template behind each. */
 final class MemberObjectReader implements MemberObjectSource {
     private static final int PAGE_SIZE = 500;
 
@@ -34,6 +34,11 @@ final class MemberObjectReader implements MemberObjectSource {
                             new ApiCatalog.Resource(ResourceType.PODS, "v1", "Pod", true),
                             new ApiCatalog.Resource(ResourceType.NODES, "v1", "Node", false),
                             new ApiCatalog.Resource(ResourceType.EVENTS, "v1", "Event", true),
+                            new ApiCatalog.Resource(
+                                    ResourceType.DISRUPTION_BUDGETS,
+                                    "v1",
+                                    "PodDisruptionBudget",
+                                    true),
                             new ApiCatalog.Resource(
                                     ResourceType.REPLICA_SETS, "v1", "ReplicaSet", true),
                             new ApiCatalog.Resource(
@@ -128,6 +133,24 @@ final class MemberObjectReader implements MemberObjectSource {
                 throw link.refusal(response);
             }
         }
+    }
+
+    @Override
+    public Reply evict(ClusterName member, ResourceKey pod, Document eviction)
+            throws InterruptedException {
+        return links.to(member)
+                .write("POST", path(pod) + "/eviction", "application/json", eviction);
+    }
+
+    @Override
+    public Reply patch(
+            ClusterName member, ResourceKey key, String subresource, Document patch, boolean dryRun)
+            throws InterruptedException {
+        String path =
+                path(key)
+                        + (subresource.isEmpty() ? "" : "/" + subresource)
+                        + (dryRun ? "?dryRun=All" : "");
+        return links.to(member).write("PATCH", path, "application/merge-patch+json", patch);
     }
 
     private static MemberObject resolve(

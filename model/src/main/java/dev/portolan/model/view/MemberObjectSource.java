@@ -29,6 +29,29 @@ public interface MemberObjectSource {
     /** Deletes an object with the given Kubernetes {@code DeleteOptions}. */
     void delete(ClusterName member, ResourceKey key, Document options) throws InterruptedException;
 
+    /** Sends a {@code policy/v1} Eviction. */
+    Reply evict(ClusterName member, ResourceKey pod, Document eviction) throws InterruptedException;
+
+    /**
+     * Sends a JSON merge patch.
+     *
+     * @param subresource empty for the object itself
+     */
+    Reply patch(
+            ClusterName member, ResourceKey key, String subresource, Document patch, boolean dryRun)
+            throws InterruptedException;
+
+    /**
+     * A member's answer to a write, unless it has refused Portolan's account.
+     *
+     * @param body the object, or a Status
+     */
+    record Reply(int code, Document body) {
+        public boolean isSuccess() {
+            return code / 100 == 2;
+        }
+    }
+
     /** The receiver of one list and the changes after it. */
     interface Listener {
         /** Receives an object that was listed, added or modified. */

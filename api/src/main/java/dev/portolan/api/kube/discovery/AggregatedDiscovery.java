@@ -45,13 +45,13 @@ final class AggregatedDiscovery {
         for (String version : kinds.versions(group)) {
             ObjectNode entry = versions.addObject().put("version", version);
             ArrayNode resources = entry.putArray("resources");
-            kinds.kinds(group, version).forEach(kind -> resources.add(resource(kind)));
+            kinds.kinds(group, version).forEach(kind -> resources.add(resource(kind, kinds)));
             entry.put("freshness", "Current");
         }
         return item;
     }
 
-    private static ObjectNode resource(ServedKind kind) {
+    private static ObjectNode resource(ServedKind kind, KindRegistry kinds) {
         ObjectNode resource = ResponseJson.newObject().put("resource", kind.plural());
         resource.set("responseKind", responseKind(kind.group(), kind.version(), kind.kind()));
         resource.put("scope", kind.namespaced() ? "Namespaced" : "Cluster");
@@ -59,25 +59,17 @@ final class AggregatedDiscovery {
         DiscoveryVerbs.of(kind).forEach(resource.putArray("verbs")::add);
         ResponseJson.putUnlessEmpty(resource, "shortNames", kind.names().shortNames());
         ResponseJson.putUnlessEmpty(resource, "categories", kind.names().categories());
-        ArrayNode subresources = ResponseJson.newObject().arrayNode();
-        if (kind.scale().isPresent()) {
-            subresources.add(subresource("scale", responseKind("autoscaling", "v1", "Scale")));
-        }
-        if (kind.hasStatus()) {
-            subresources.add(
-                    subresource("status", responseKind(kind.group(), kind.version(), kind.kind())));
-        }
-        if (!subresources.isEmpty()) {
-            resource.set("subresources", subresources);
+        for (Subresource subresource : Subresource.of(kind, kinds)) {
+            ObjectNode entry =
+                    resource.withArrayProperty("subresources")
+                            .addObject()
+                            .put("subresource", subresource.name());
+            entry.set(
+                    "responseKind",
+                    responseKind(subresource.group(), subresource.version(), subresource.kind()));
+            subresource.verbs().forEach(entry.putArray("verbs")::add);
         }
         return resource;
-    }
-
-    private static ObjectNode subresource(String name, ObjectNode responseKind) {
-        ObjectNode subresource = ResponseJson.newObject().put("subresource", name);
-        subresource.set("responseKind", responseKind);
-        DiscoveryVerbs.SUBRESOURCE_VERBS.forEach(subresource.putArray("verbs")::add);
-        return subresource;
     }
 
     private static ObjectNode responseKind(String group, String version, String kind) {

@@ -6,7 +6,7 @@ import dev.portolan.model.resource.ResourceType;
 
 import java.util.List;
 
-/** The verbs that API discovery advertises for resources and subresources. */
+/** The verbs that API discovery advertises for resources. */
 final class DiscoveryVerbs {
     private static final List<String> RESOURCE_VERBS =
             List.of(
@@ -18,7 +18,6 @@ final class DiscoveryVerbs {
                     "patch",
                     "update",
                     "watch");
-    static final List<String> SUBRESOURCE_VERBS = List.of("get", "patch", "update");
 
     private DiscoveryVerbs() {}
 

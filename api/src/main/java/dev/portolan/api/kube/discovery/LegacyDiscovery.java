@@ -56,23 +56,17 @@ final class LegacyDiscovery {
             resource.put("singularName", kind.names().singular());
             ResponseJson.putUnlessEmpty(resource, "shortNames", kind.names().shortNames());
             ResponseJson.putUnlessEmpty(resource, "categories", kind.names().categories());
-            if (kind.scale().isPresent()) {
-                addResource(
+            for (Subresource subresource : Subresource.of(kind, kinds)) {
+                ObjectNode entry =
+                        addResource(
                                 resources,
-                                kind.plural() + "/scale",
+                                kind.plural() + "/" + subresource.name(),
                                 kind,
-                                "Scale",
-                                DiscoveryVerbs.SUBRESOURCE_VERBS)
-                        .put("group", "autoscaling")
-                        .put("version", "v1");
-            }
-            if (kind.hasStatus()) {
-                addResource(
-                        resources,
-                        kind.plural() + "/status",
-                        kind,
-                        kind.kind(),
-                        DiscoveryVerbs.SUBRESOURCE_VERBS);
+                                subresource.kind(),
+                                subresource.verbs());
+                if (!subresource.group().equals(group)) {
+                    entry.put("group", subresource.group()).put("version", subresource.version());
+                }
             }
         }
         return document;

@@ -45,8 +45,15 @@ public record DeleteOptions(
                 request.body().length == 0
                         ? ResponseJson.newObject()
                         : RequestBodyParser.parseObject(request);
+        return of(resourceRequest, body);
+    }
+
+    /** Parses options that are a part of the body, as in an Eviction. */
+    public static DeleteOptions of(ResourceRequest resourceRequest, JsonNode body) {
         String policy =
-                request.parameter("propagationPolicy")
+                resourceRequest
+                        .request()
+                        .parameter("propagationPolicy")
                         .orElse(body.path("propagationPolicy").asText(""));
         JsonNode preconditions = body.path("preconditions");
         return new DeleteOptions(
@@ -104,7 +111,7 @@ public record DeleteOptions(
         }
     }
 
-    private static boolean parseDryRun(ObjectNode body) {
+    private static boolean parseDryRun(JsonNode body) {
         for (JsonNode stage : body.path("dryRun")) {
             if (!stage.asText().equals("All")) {
                 throw ApiErrors.badRequest("dryRun must be All, not \"" + stage.asText() + "\"");
@@ -113,7 +120,7 @@ public record DeleteOptions(
         return !body.path("dryRun").isEmpty();
     }
 
-    private static Optional<PropagationPolicy> parsePropagation(String policy, ObjectNode body) {
+    private static Optional<PropagationPolicy> parsePropagation(String policy, JsonNode body) {
         if (body.hasNonNull("orphanDependents")) {
             return Optional.of(
                     body.path("orphanDependents").asBoolean()

@@ -172,6 +172,32 @@ public final class DynamicAdmissionStage {
                                 served(request, Optional.of(current))));
     }
 
+    /**
+     * Admits a write to a subresource of a member's pod, and returns the object as the webhooks
+     * leave it.
+     *
+     * @param old empty for a creation
+     * @throws ApiException if it is denied
+     */
+    public JsonNode admitInMember(
+            ResourceRequest request, ResourceKey pod, Document object, Optional<Document> old) {
+        return admit(
+                new AdmissionRequest(
+                        old.isEmpty()
+                                ? AdmissionRequest.Operation.CREATE
+                                : AdmissionRequest.Operation.UPDATE,
+                        request.conversion(),
+                        request.subresource(),
+                        pod,
+                        request.caller(),
+                        request.isDryRun(),
+                        () ->
+                                writeOptions(
+                                        request, old.isEmpty() ? "CreateOptions" : "UpdateOptions"),
+                        object::node,
+                        () -> old.map(Document::node).orElseGet(NO_OBJECT)));
+    }
+
     private JsonNode admit(AdmissionRequest request) {
         AdmissionRequest mutated =
                 admission

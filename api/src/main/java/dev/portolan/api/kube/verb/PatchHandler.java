@@ -20,7 +20,7 @@ import java.util.List;
  * The handler for {@code PATCH}. The content type selects JSON patch, merge patch, strategic merge
  * patch or server-side apply.
  */
-final class PatchHandler {
+public final class PatchHandler {
     private static final String JSON_PATCH = "application/json-patch+json";
     private static final String MERGE_PATCH = "application/merge-patch+json";
     private static final String STRATEGIC_PATCH = "application/strategic-merge-patch+json";
@@ -50,6 +50,18 @@ final class PatchHandler {
         return isScale
                 ? scaleHandler.update(request, mutation.change())
                 : updateHandler.update(request, mutation);
+    }
+
+    /** Applies a request's patch to an object that is not stored. Takes ownership of it. */
+    public static ObjectNode applyTo(ObjectNode object, ResourceRequest request) {
+        String mediaType = RequestBodyParser.mediaType(request.request());
+        if (mediaType.equals(APPLY_PATCH)) {
+            throw ApiErrors.unsupportedMediaType(
+                    String.join(", ", JSON_PATCH, MERGE_PATCH, STRATEGIC_PATCH));
+        }
+        ObjectNode patched = parsePatch(request, mediaType).change().apply(object);
+        ObjectLimits.check(patched);
+        return patched;
     }
 
     private static ObjectMutation parsePatch(ResourceRequest request, String mediaType) {

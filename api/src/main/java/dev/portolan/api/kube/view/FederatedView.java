@@ -29,6 +29,7 @@ public final class FederatedView implements ResourceInterceptor, AutoCloseable {
     private final ViewCaches caches;
     private final ViewReadHandler reads;
     private final MemberPodHandler pods;
+    private final CopiedPodCheck copiedPods;
     private final MemberEventHandler events;
     private final MetricsHandler metrics;
     private final DryRunHandler dryRuns;
@@ -54,7 +55,13 @@ public final class FederatedView implements ResourceInterceptor, AutoCloseable {
         reads = new ViewReadHandler(store, caches, access, clock);
         pods =
                 new MemberPodHandler(
-                        members, reads, access, ports, new DynamicAdmissionStage(admission));
+                        members,
+                        reads,
+                        access,
+                        ports,
+                        new DynamicAdmissionStage(admission),
+                        new PodEvictor(store, ports.objects(), clock));
+        copiedPods = new CopiedPodCheck(members, caches, access, preview);
         events = new MemberEventHandler(store, caches, access, clock);
         metrics = new MetricsHandler(members, caches, access, ports.metrics(), clock);
         dryRuns = new DryRunHandler(members, isPropagated, preview, ports.dryRun());
@@ -79,8 +86,21 @@ public final class FederatedView implements ResourceInterceptor, AutoCloseable {
         ResourceType type = request.kind().type();
         boolean isRead = request.method().equals("GET");
         boolean isViewOnly = request.kind().origin() == ServedKind.Origin.VIEW;
-        if (type.equals(ResourceType.PODS) && MemberPodHandler.isStream(request.subresource())) {
-            return pods.stream(request);
+        if (type.equals(ResourceType.PODS)) {
+            if (MemberPodHandler.isStream(request.subresource())) {
+                return pods.stream(request);
+            }
+            if (request.subresource().equals("eviction")) {
+                return pods.evict(request);
+            }
+            if (request.subresource().equals("ephemeralcontainers")) {
+                return pods.debug(request);
+            }
+            if (request.method().equals("POST")
+                    && request.name().isEmpty()
+                    && !request.isDryRun()) {
+                return copiedPods.create(request, stored);
+            }
         }
         if (isViewOnly && !isRead) {
             throw ViewErrors.readOnly(type.toString());

@@ -71,7 +71,8 @@ final class MemberEventHandler {
             ViewCaches.Opened view =
                     caches.open(
                             ResourceType.EVENTS,
-                            request.namespace().isNone() ? NODE_EVENTS : request.namespace());
+                            request.namespace().isNone() ? NODE_EVENTS : request.namespace(),
+                            request.caller());
             view.cache().snapshot().entries().stream()
                     .filter(visible)
                     .flatMap(entry -> about(subject, entry).stream())

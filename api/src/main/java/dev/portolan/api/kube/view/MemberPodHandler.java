@@ -1,14 +1,20 @@
 package dev.portolan.api.kube.view;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.api.body.RequestBodyParser;
 import dev.portolan.api.kube.verb.DeleteOptions;
 import dev.portolan.api.kube.verb.DynamicAdmissionStage;
+import dev.portolan.api.kube.verb.PatchHandler;
 import dev.portolan.api.kube.verb.ResourceRequest;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.protocol.ResponseJson;
+import dev.portolan.api.protocol.ResponseWarnings;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
@@ -16,6 +22,7 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.view.MemberObject;
+import dev.portolan.model.view.MemberObjectSource;
 import dev.portolan.model.view.MemberStream;
 import dev.portolan.model.view.MemberViewPorts;
 import dev.portolan.model.view.PodStreams;
@@ -31,8 +38,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The handler for what users do with a member's object besides reading it: a pod's streams, and its
- * deletion.
+ * The handler for what users do with a member's object besides reading it: a pod's streams and
+ * ephemeral containers, its eviction and its deletion.
  */
 final class MemberPodHandler {
     private static final Logger LOG = LoggerFactory.getLogger(MemberPodHandler.class);
@@ -58,7 +65,10 @@ final class MemberPodHandler {
                     "attach", Set.of("container", "stdin", "stdout", "stderr", "tty"),
                     "portforward", Set.of("ports"));
 
+    private static final int MAX_CONFLICT_ATTEMPTS = 4;
+
     private final MemberDirectory members;
+    private final PodEvictor evictor;
     private final ViewReadHandler reads;
     private final ViewAccess access;
     private final MemberViewPorts ports;
@@ -69,7 +79,9 @@ final class MemberPodHandler {
             ViewReadHandler reads,
             ViewAccess access,
             MemberViewPorts ports,
-            DynamicAdmissionStage admission) {
+            DynamicAdmissionStage admission,
+            PodEvictor evictor) {
+        this.evictor = evictor;
         this.admission = admission;
         this.members = members;
         this.reads = reads;
@@ -162,15 +174,9 @@ final class MemberPodHandler {
             ResourceRequest request, ViewEntry entry, Predicate<ViewEntry> visible)
             throws InterruptedException {
         ViewEntry.Origin pod = entry.origin().orElseThrow();
-        access.requirePlace(request, pod.member());
         DeleteOptions options = DeleteOptions.of(request);
+        var _ = requireChangeable(request, entry, visible);
         options.checkPreconditions(entry.object());
-        if (!requireLive(request, pod, visible)
-                .content()
-                .uid()
-                .equals(entry.object().content().uid())) {
-            throw ApiErrors.staleResourceVersion(request.key());
-        }
         admission.admitDelete(
                 request,
                 new StoredObject(
@@ -192,6 +198,128 @@ final class MemberPodHandler {
             logAct(request, "delete", pod.member(), pod.key());
         }
         return ApiResponse.json(200, entry.named(request.name()).render());
+    }
+
+    /** Handles {@code pods/eviction}. As in a deletion, the pod keeps its grace period. */
+    ApiResponse evict(ResourceRequest request) throws InterruptedException {
+        Predicate<ViewEntry> visible = access.require(request, "create");
+        if (!request.method().equals("POST")) {
+            throw ApiErrors.methodNotAllowed();
+        }
+        Document asked = Document.wrap(RequestBodyParser.parseObject(request.request()));
+        if (!asked.name().equals(request.name())) {
+            throw ApiErrors.badRequest("name in URL does not match name in Eviction object");
+        }
+        DeleteOptions options = DeleteOptions.of(request, asked.at("deleteOptions"));
+        ViewEntry entry = reads.requireMemberObject(request, visible);
+        MemberObject live = requireChangeable(request, entry, visible);
+        options.checkPreconditions(entry.object());
+        ResourceKey pod = entry.origin().orElseThrow().key();
+        ObjectNode body = ObjectSkeleton.of("policy/v1", "Eviction", pod);
+        body.withObject("/deleteOptions/preconditions").put("uid", live.content().uid());
+        if (options.dryRun()) {
+            body.withArray("/deleteOptions/dryRun").add("All");
+        }
+        Document eviction = Document.wrap(body);
+        var _ = admission.admitInMember(request, pod, eviction, Optional.empty());
+        MemberObjectSource.Reply reply = evictor.evict(live, pod, eviction);
+        if (!reply.isSuccess()) {
+            throw ViewErrors.of(live.member(), reply);
+        }
+        if (!options.dryRun()) {
+            logAct(request, "evict", live.member(), pod);
+        }
+        return ApiResponse.json(
+                201,
+                ResponseJson.newTypedObject("v1", "Status")
+                        .put("status", "Success")
+                        .put("code", 201));
+    }
+
+    /** Handles {@code pods/ephemeralcontainers}, which {@code kubectl debug} patches. */
+    ApiResponse debug(ResourceRequest request) throws InterruptedException {
+        Predicate<ViewEntry> visible = access.require(request, request.accessRequest().verb());
+        if (!Set.of("GET", "PATCH", "PUT").contains(request.method())) {
+            throw ApiErrors.methodNotAllowed();
+        }
+        ViewEntry entry = reads.requireMemberObject(request, visible);
+        StoredObject shown = entry.named(request.name());
+        if (request.method().equals("GET")) {
+            return ApiResponse.json(200, shown.render());
+        }
+        ViewEntry.Origin pod = entry.origin().orElseThrow();
+        MemberObjectSource.Reply reply;
+        int attempts = 0;
+        do {
+            Document live = requireChangeable(request, entry, visible).content();
+            reply =
+                    ports.objects()
+                            .patch(
+                                    pod.member(),
+                                    pod.key(),
+                                    request.subresource(),
+                                    admitContainers(request, pod.key(), shown, live),
+                                    request.isDryRun());
+        } while (reply.code() == 409 && ++attempts < MAX_CONFLICT_ATTEMPTS);
+        if (!reply.isSuccess()) {
+            throw ViewErrors.of(pod.member(), reply);
+        }
+        if (!request.isDryRun()) {
+            logAct(request, "debug", pod.member(), pod.key());
+        }
+        if (pod.isCopy() && !shown.key().equals(entry.object().key())) {
+            ResponseWarnings.add(
+                    "only the copy has the new container; attach to "
+                            + entry.object().key().name());
+        }
+        return ApiResponse.json(200, withContainersOf(reply.body().node(), shown.render()));
+    }
+
+    /**
+     * Returns the merge patch for the member. It has exactly the containers that admission has
+     * seen.
+     */
+    private Document admitContainers(
+            ResourceRequest request, ResourceKey pod, StoredObject shown, Document live) {
+        ObjectNode wanted =
+                request.method().equals("PUT")
+                        ? RequestBodyParser.parseObject(request.request())
+                        : PatchHandler.applyTo(
+                                withContainersOf(live.node(), shown.render()).mutableCopy(),
+                                request);
+        String version = wanted.at("/metadata/resourceVersion").asText("");
+        if (!version.isEmpty() && !version.equals(shown.revision().toString())) {
+            throw ApiErrors.staleResourceVersion(request.key());
+        }
+        JsonNode admitted =
+                admission.admitInMember(
+                        request, pod, withContainersOf(wanted, live), Optional.of(live));
+        return withContainersOf(admitted, Document.empty())
+                .edit(root ->
+                        root.putObject("metadata")
+                                .put("resourceVersion", live.text("metadata", "resourceVersion")));
+    }
+
+    private static Document withContainersOf(JsonNode source, Document pod) {
+        JsonNode containers = source.at("/spec/ephemeralContainers");
+        return pod.edit(root ->
+                root.withObject("/spec")
+                        .set(
+                                "ephemeralContainers",
+                                containers.isMissingNode() ? root.arrayNode() : containers));
+    }
+
+    /** Returns the live pod, if it is the cached one and the caller may act in its member. */
+    private MemberObject requireChangeable(
+            ResourceRequest request, ViewEntry entry, Predicate<ViewEntry> visible)
+            throws InterruptedException {
+        ViewEntry.Origin pod = entry.origin().orElseThrow();
+        access.requirePlace(request, pod.member());
+        MemberObject live = requireLive(request, pod, visible);
+        if (!live.content().uid().equals(entry.object().content().uid())) {
+            throw ApiErrors.staleResourceVersion(request.key());
+        }
+        return live;
     }
 
     /**

@@ -73,7 +73,7 @@ final class MetricsHandler {
         Predicate<ViewEntry> visible = access.require(request, isList ? "list" : "get");
         ResourceType type = request.kind().namespaced() ? ResourceType.PODS : ResourceType.NODES;
         ListSelector selector = ListSelector.of(request.request(), request.kind());
-        ViewCaches.Opened view = caches.open(type, request.namespace());
+        ViewCaches.Opened view = caches.open(type, request.namespace(), request.caller());
         Stream<ViewEntry> candidates =
                 isList
                         ? view.cache().snapshot().entries().stream()

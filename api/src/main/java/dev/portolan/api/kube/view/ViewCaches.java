@@ -1,7 +1,11 @@
 package dev.portolan.api.kube.view;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.FailureStatus;
+import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -58,11 +62,16 @@ final class ViewCaches implements AutoCloseable {
 
     private static final class Running {
         final ViewCache cache;
+
+        /** The user who has started the cache, and is charged for it. */
+        final String user;
+
         final Map<ClusterName, MemberFeed> feeds = new TreeMap<>();
         Optional<ResourceStore.Subscription> templates = Optional.empty();
         Instant lastUsed = Instant.MIN;
 
-        Running(ViewCache cache) {
+        Running(ViewCache cache, String user) {
+            this.user = user;
             this.cache = cache;
         }
     }
@@ -97,15 +106,17 @@ final class ViewCaches implements AutoCloseable {
      * Returns a cache, and starts it if needed. Only a new cache waits, briefly, and only for Ready
      * members.
      *
-     * @throws ApiException 429 if the node has its maximum of caches, and all are watched
+     * @throws ApiException 429 if the node has its maximum of caches, all are watched, and the
+     *     caller has its share of them
      */
-    Opened open(ResourceType type, Namespace namespace) throws InterruptedException {
+    Opened open(ResourceType type, Namespace namespace, UserIdentity caller)
+            throws InterruptedException {
         Map<ClusterName, Boolean> readiness = members.readiness();
         ViewCache cache;
         Map<ClusterName, MemberFeed> feeds;
         synchronized (this) {
             var scope = new Scope(type, namespace);
-            Running entry = use(scope);
+            Running entry = use(scope, caller.limitedAs());
             reconcileFeeds(scope, entry, readiness.keySet());
             cache = entry.cache;
             feeds = new TreeMap<>(entry.feeds);
@@ -127,15 +138,15 @@ final class ViewCaches implements AutoCloseable {
         return new Opened(cache, warnings);
     }
 
-    private Running use(Scope scope) {
+    private Running use(Scope scope, String user) {
         if (closed) {
             throw ViewErrors.unavailable("the server is shutting down");
         }
         Running entry = running.get(scope);
         if (entry == null || entry.cache.isClosed()) {
             stop(scope);
-            makeRoom();
-            entry = start(scope);
+            makeRoom(user);
+            entry = start(scope, user);
             running.put(scope, entry);
         }
         entry.lastUsed = clock.instant();
@@ -146,15 +157,28 @@ final class ViewCaches implements AutoCloseable {
         return entry;
     }
 
-    private void makeRoom() {
+    private void makeRoom(String user) {
         if (running.size() >= MAX_CACHES) {
             stop(
                     running.entrySet().stream()
                             .filter(entry -> !entry.getValue().cache.isWatched())
                             .min(Comparator.comparing(entry -> entry.getValue().lastUsed))
+                            .or(() -> ofLargestHolder(user))
                             .orElseThrow(ViewCaches::tooManyCaches)
                             .getKey());
         }
+    }
+
+    /**
+     * Returns a cache of the user who has the most, if that user keeps at least as many as the new
+     * one gets.
+     */
+    private Optional<Map.Entry<Scope, Running>> ofLargestHolder(String newUser) {
+        Multiset<String> held = HashMultiset.create();
+        running.values().forEach(entry -> held.add(entry.user));
+        return running.entrySet().stream()
+                .filter(entry -> held.count(entry.getValue().user) > held.count(newUser) + 1)
+                .max(Comparator.comparingInt(entry -> held.count(entry.getValue().user)));
     }
 
     private static ApiException tooManyCaches() {
@@ -165,12 +189,13 @@ final class ViewCaches implements AutoCloseable {
                 new FailureStatus(429, "TooManyRequests", message).withRetryAfter(10));
     }
 
-    private Running start(Scope scope) {
+    private Running start(Scope scope, String user) {
         long start =
                 ViewCache.FIRST_REVISION.value()
                         + (clock.millis() << START_BITS)
                         + random.nextLong(1L << START_BITS);
-        var entry = new Running(new ViewCache(scope.namespace(), new Revision(start), memory));
+        var entry =
+                new Running(new ViewCache(scope.namespace(), new Revision(start), memory), user);
         if (ViewCache.TEMPLATE_TYPES.contains(scope.type())) {
             ResourceList templates =
                     store.list(scope.type(), scope.namespace(), ReadConsistency.LOCAL);

@@ -2,9 +2,14 @@ package dev.portolan.api.kube.view;
 
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.FailureStatus;
+import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.view.MemberObjectSource;
 
 import java.util.List;
 import java.util.stream.Collectors;
@@ -17,6 +22,25 @@ final class ViewErrors {
         return failure.reason() == MemberException.Reason.UNREACHABLE
                 ? unavailable("cannot reach member " + failure.getMessage())
                 : ApiErrors.badRequest("member " + failure.getMessage());
+    }
+
+    /** Passes on a member's refusal, by whose code and causes clients decide to retry. */
+    static ApiException of(ClusterName member, MemberObjectSource.Reply refusal) {
+        Document status = refusal.body();
+        return new ApiException(
+                new FailureStatus(
+                                Math.clamp(refusal.code(), 400, 599),
+                                status.text("reason"),
+                                "member " + member + ": " + status.text("message"))
+                        .withSubject(
+                                new FailureStatus.Subject(
+                                        status.text("details", "group"),
+                                        status.text("details", "kind"),
+                                        status.text("details", "name")))
+                        .withCauses(
+                                status.items("details", "causes").stream()
+                                        .map(cause -> Json.read(cause, StatusCause.class))
+                                        .toList()));
     }
 
     static ApiException unavailable(String message) {

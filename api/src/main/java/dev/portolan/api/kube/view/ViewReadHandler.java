@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -91,7 +92,8 @@ final class ViewReadHandler {
             return ApiResponse.json(200, renderer(request).render(template.value().get()))
                     .withWarnings(template.warnings());
         }
-        ViewCaches.Opened view = caches.open(request.kind().type(), request.namespace());
+        ViewCaches.Opened view =
+                caches.open(request.kind().type(), request.namespace(), request.caller());
         return resolve(view.cache(), request.key(), visible)
                 .map(entry ->
                         ApiResponse.json(
@@ -113,7 +115,8 @@ final class ViewReadHandler {
                 after.map(ContinueToken::revision)
                         .or(() -> ResourceVersionOptions.exactRevision(http));
         int limit = ListPage.parseLimit(http);
-        ViewCaches.Opened view = caches.open(request.kind().type(), request.namespace());
+        ViewCaches.Opened view =
+                caches.open(request.kind().type(), request.namespace(), request.caller());
         List<String> warnings = new ArrayList<>(view.warnings());
         if (exact.isEmpty()) {
             warnings.addAll(syncTemplates(request, view.cache(), consistency(http)));
@@ -132,7 +135,7 @@ final class ViewReadHandler {
         if (viewRevision(request.request()).isEmpty() && namesTemplate(request)) {
             return watches.watch(kind, request.namespace(), request.request());
         }
-        ViewCache cache = caches.open(kind.type(), request.namespace()).cache();
+        ViewCache cache = caches.open(kind.type(), request.namespace(), request.caller()).cache();
         ViewCache.Lens lens = lens(request, cache, visible);
         return watches.watch(
                 kind,
@@ -160,7 +163,7 @@ final class ViewReadHandler {
     ViewEntry requireMemberObject(ResourceRequest request, Predicate<ViewEntry> visible)
             throws InterruptedException {
         ResourceKey key = request.key();
-        ViewCaches.Opened view = caches.open(key.type(), key.namespace());
+        ViewCaches.Opened view = caches.open(key.type(), key.namespace(), request.caller());
         if (readTemplate(request, key).value().isPresent()) {
             return single(
                             key,
@@ -185,7 +188,10 @@ final class ViewReadHandler {
         ResourceKey key = request.key();
         return readTemplate(request, key).value().isPresent()
                 ? Optional.empty()
-                : resolve(caches.open(key.type(), key.namespace()).cache(), key, visible);
+                : resolve(
+                        caches.open(key.type(), key.namespace(), request.caller()).cache(),
+                        key,
+                        visible);
     }
 
     /** Returns the member's object with a full name, or with an unambiguous short name. */
@@ -215,15 +221,15 @@ final class ViewReadHandler {
 
     /**
      * Returns the caller's lens, which also applies the short name that a field selector asks for.
+     * The name stays with one member's object for as long as that exists.
      */
     private static ViewCache.Lens lens(
             ResourceRequest request, ViewCache cache, Predicate<ViewEntry> visible) {
         Optional<ResourceKey> selected = selectedKey(request);
-        Optional<ResourceKey> shortKey =
-                selected.filter(key ->
-                        resolve(cache, key, visible)
-                                .filter(entry -> entry.object().key().equals(key))
-                                .isEmpty());
+        var named =
+                new AtomicReference<>(
+                        selected.flatMap(key -> resolve(cache, key, visible))
+                                .map(entry -> entry.object().key()));
         return entry -> {
             if (!visible.test(entry)) {
                 return Optional.empty();
@@ -232,10 +238,15 @@ final class ViewReadHandler {
                     entry.origin()
                             .filter(ViewEntry.Origin::answersToShortName)
                             .map(ViewEntry.Origin::key);
+            if (selected.isEmpty() || !selected.equals(alias)) {
+                return Optional.of(entry.object());
+            }
+            Optional<ResourceKey> own = Optional.of(entry.object().key());
+            if (named.get().flatMap(cache::find).isEmpty()) {
+                named.set(own);
+            }
             return Optional.of(
-                    shortKey.isPresent() && shortKey.equals(alias)
-                            ? entry.named(shortKey.get().name())
-                            : entry.object());
+                    named.get().equals(own) ? entry.named(selected.get().name()) : entry.object());
         };
     }
 

@@ -17,11 +17,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +39,11 @@ final class FakeMembers implements MemberObjectSource {
     final List<PodStreams.Request> streamRequests = new CopyOnWriteArrayList<>();
     final List<EndlessStream> streams = new CopyOnWriteArrayList<>();
     final List<ResourceKey> deleted = new CopyOnWriteArrayList<>();
+    final List<Document> writes = new CopyOnWriteArrayList<>();
+
+    /** The status codes of the next writes, after which they succeed. */
+    final Queue<Integer> refusals = new ConcurrentLinkedQueue<>();
+
     final AtomicInteger lists = new AtomicInteger();
 
     private record Watch(ClusterName member, ResourceType type, Listener listener) {}
@@ -140,6 +147,26 @@ final class FakeMembers implements MemberObjectSource {
     @Override
     public void delete(ClusterName member, ResourceKey key, Document options) {
         deleted.add(key);
+    }
+
+    @Override
+    public Reply evict(ClusterName member, ResourceKey pod, Document eviction) {
+        return answer(eviction);
+    }
+
+    @Override
+    public Reply patch(
+            ClusterName member,
+            ResourceKey key,
+            String subresource,
+            Document patch,
+            boolean dryRun) {
+        return answer(patch);
+    }
+
+    private Reply answer(Document write) {
+        writes.add(write);
+        return new Reply(refusals.isEmpty() ? 200 : refusals.remove(), write);
     }
 
     private MemberStream open(PodStreams.Request request) {

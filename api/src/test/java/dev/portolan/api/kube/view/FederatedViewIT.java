@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -171,5 +172,35 @@ class FederatedViewIT {
                     .isEqualTo("PodList");
         }
         await().until(() -> members.openWatches() == 2 * ViewCaches.MAX_CACHES);
+    }
+
+    @Test
+    void oneUsersWatchesCannotTakeAllCaches() {
+        List<List<String>> watches = new ArrayList<>();
+        for (int i = 0; i < ViewCaches.MAX_CACHES; i++) {
+            watches.add(
+                    view.watch(
+                            ANN,
+                            "/api/v1/namespaces/n"
+                                    + i
+                                    + "/pods?sendInitialEvents=true&allowWatchBookmarks=true&resourceVersionMatch=NotOlderThan"));
+        }
+        await().until(() -> watches.stream().noneMatch(List::isEmpty));
+
+        assertThat(view.get(ANN, PODS).text("reason")).isEqualTo("TooManyRequests");
+        assertThat(view.get(ADMIN, PODS).kind()).isEqualTo("PodList");
+    }
+
+    @Test
+    void aWatchOfAShortNameStaysWithOnePod() {
+        members.putPod("alpha", "default", "db-0", "StatefulSet", "db");
+        List<String> events = view.watch(ANN, PODS + "?fieldSelector=metadata.name=db-0");
+        await().until(() -> events.size() == 1);
+
+        members.putPod("beta", "default", "db-0", "StatefulSet", "db");
+        members.putPod("alpha", "default", "db-0", "StatefulSet", "db");
+
+        await().until(() -> events.contains("MODIFIED db-0"));
+        assertThat(events).containsExactly("ADDED db-0", "MODIFIED db-0");
     }
 }

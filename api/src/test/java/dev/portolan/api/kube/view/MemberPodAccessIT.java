@@ -154,6 +154,81 @@ class MemberPodAccessIT {
         assertThat(members.streamRequests).isEmpty();
     }
 
+    @Test
+    void anEvictionNeedsPlaceAndKeepsTheGracePeriodAndTheMembersRefusal() {
+        view.allowPlace("memberclusters", "alpha");
+        assertThat(evict("own.alpha")).isEqualTo(404);
+        assertThat(evict("web.beta")).isEqualTo(403);
+        assertThat(members.writes).isEmpty();
+
+        members.refusals.add(429);
+        assertThat(evict("web.alpha")).isEqualTo(429);
+        assertThat(evict("web.alpha")).isEqualTo(201);
+        assertThat(members.writes.getLast().name()).isEqualTo("web");
+        assertThat(members.writes.getLast().at("deleteOptions").fieldNames())
+                .toIterable()
+                .containsExactly("preconditions");
+        assertThat(view.get(ANN, "/api/v1").toJson()).contains("pods/eviction");
+    }
+
+    @Test
+    void anEphemeralContainerNeedsItsOwnPermissionAndPassesAdmission() {
+        view.allowPlace("memberclusters", "alpha");
+        assertThat(debug("web.alpha", "good")).isEqualTo(403);
+        view.create(
+                "/apis/rbac.authorization.k8s.io/v1/clusterroles",
+                """
+                {"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "ClusterRole", "metadata": {"name": "debug"},
+                 "rules": [{"apiGroups": [""], "resources": ["pods/ephemeralcontainers"], "verbs": ["patch"]}]}
+                """);
+        view.bind("debug");
+        view.create(
+                "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies",
+                """
+                {"apiVersion": "admissionregistration.k8s.io/v1", "kind": "ValidatingAdmissionPolicy", "metadata": {"name": "images"},
+                 "spec": {"validations": [{"expression": "object.spec.ephemeralContainers.all(c, c.image == 'good')"}],
+                          "matchConstraints": {"resourceRules": [
+                            {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["UPDATE"], "resources": ["pods/ephemeralcontainers"]}]}}}
+                """);
+        view.create(
+                "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings",
+                """
+                {"apiVersion": "admissionregistration.k8s.io/v1", "kind": "ValidatingAdmissionPolicyBinding", "metadata": {"name": "images"},
+                 "spec": {"policyName": "images", "validationActions": ["Deny"]}}
+                """);
+        assertThat(debug("own.alpha", "good")).isEqualTo(404);
+        assertThat(debug("web.beta", "good")).isEqualTo(403);
+        assertThat(debug("web.alpha", "bad")).isEqualTo(422);
+        assertThat(members.writes).isEmpty();
+
+        members.refusals.add(409);
+        assertThat(debug("web.alpha", "good")).isEqualTo(200);
+        assertThat(members.writes.getLast().at("spec").fieldNames())
+                .toIterable()
+                .containsExactly("ephemeralContainers");
+    }
+
+    private int evict(String pod) {
+        String body =
+                """
+                {"metadata": {"name": "%s"}, "deleteOptions": {"gracePeriodSeconds": 0}}
+                """
+                        .formatted(pod);
+        return ((ApiResponse.Buffered) view.call(ANN, "POST", PODS + "/" + pod + "/eviction", body))
+                .code();
+    }
+
+    private int debug(String pod, String image) {
+        String body =
+                """
+                {"spec": {"hostPID": true, "ephemeralContainers": [{"name": "shell", "image": "%s"}]}}
+                """
+                        .formatted(image);
+        return ((ApiResponse.Buffered)
+                        view.call(ANN, "PATCH", PODS + "/" + pod + "/ephemeralcontainers", body))
+                .code();
+    }
+
     private int status(UserIdentity caller, String method, String url) {
         return ((ApiResponse.Buffered)
                         view.call(caller, method, url, method.equals("PATCH") ? "{}" : ""))

@@ -151,7 +151,7 @@ final class ViewFixture implements AutoCloseable {
         bind(role);
     }
 
-    private void bind(String role) {
+    void bind(String role) {
         create(
                 "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings",
                 """
