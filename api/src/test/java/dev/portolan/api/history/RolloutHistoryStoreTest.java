@@ -6,6 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.InstrumentedStore;
+import dev.portolan.api.kube.watch.WatchHandler;
+import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.protocol.WatchEventSource;
+import dev.portolan.api.schema.KindRegistry;
+import dev.portolan.api.schema.ServedKind;
+import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -24,14 +31,18 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 class RolloutHistoryStoreTest {
@@ -157,6 +168,52 @@ class RolloutHistoryStoreTest {
             }
         }
         assertThat(cache.values()).containsExactlyElementsOf(replicaSets());
+    }
+
+    @Test
+    void aWatchThatBreaksWithinARolloutMissesNothing() throws InterruptedException {
+        String from = store.revision().toString();
+        release(2);
+
+        List<Document> whole = watch(from, 2);
+        String afterFirst = whole.getFirst().text("object", "metadata", "resourceVersion");
+
+        assertThat(watch(afterFirst, 2)).contains(whole.getLast());
+    }
+
+    private List<Document> watch(String from, int count) throws InterruptedException {
+        ServedKind kind =
+                KindRegistry.federation().kinds().stream()
+                        .filter(served -> served.type().equals(ResourceType.REPLICA_SETS))
+                        .findFirst()
+                        .orElseThrow();
+        var request =
+                new ApiRequest(
+                        "GET",
+                        "/",
+                        Map.of("resourceVersion", List.of(from), "timeoutSeconds", List.of("10")),
+                        "",
+                        "",
+                        "test",
+                        new byte[0],
+                        UserIdentity.administrator("root"));
+        ApiResponse response =
+                new WatchHandler(store, InstantSource.system()).watch(kind, SHOP, request);
+        List<Document> events = new ArrayList<>();
+        ((ApiResponse.Stream) response)
+                .source()
+                .run(
+                        new WatchEventSource.Sink() {
+                            @Override
+                            public boolean send(Supplier<Optional<byte[]>> encoder) {
+                                encoder.get().map(Document::parse).ifPresent(events::add);
+                                return events.size() < count;
+                            }
+
+                            @Override
+                            public void onClose(Runnable action) {}
+                        });
+        return events;
     }
 
     private void release(int number) {

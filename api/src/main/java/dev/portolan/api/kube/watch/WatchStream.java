@@ -166,8 +166,21 @@ final class WatchStream implements WatchEventSource {
     }
 
     private boolean sendAll(List<WatchEvent> events, Sink sink) throws InterruptedException {
-        for (WatchEvent event : events) {
+        for (int i = 0; i < events.size(); i++) {
+            WatchEvent event = events.get(i);
             lastRevision = event.revision();
+            if (event.type() == WatchEvent.Type.DELETED
+                    && i + 1 < events.size()
+                    && events.get(i + 1).revision().equals(lastRevision)) {
+                // A rollout replaces a derived object within one revision. A client that resumes
+                // from the deletion must still get the successor.
+                event =
+                        new WatchEvent(
+                                event.type(),
+                                new Revision(lastRevision.value() - 1),
+                                event.object(),
+                                event.previous());
+            }
             if (!send(throughWebhook(event), sink)) {
                 return false;
             }
