@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +67,7 @@ final class PlacementStatusBuilder {
                 overrideFailure()
                         .orElseGet(() -> appliedCondition(clusters, upToDate))
                         .mergeInto(conditions);
-        conditions = healthyCondition(desiredReplicas(upToDate), clusters).mergeInto(conditions);
+        conditions = healthyCondition(upToDate, clusters).mergeInto(conditions);
         boolean unchanged =
                 clusters.equals(placement.status().clusters())
                         && Set.copyOf(conditions)
@@ -241,25 +242,16 @@ final class PlacementStatusBuilder {
         return Condition.of(Placement.APPLIED, false, "NotApplied", message, now);
     }
 
-    /**
-     * Returns the sum of the assigned or autoscaled replicas of all members, plus the unplaced
-     * replicas.
-     */
-    private int desiredReplicas(Map<ClusterName, Boolean> upToDate) {
-        int unplaced = placement.spec().replicas();
-        int desired = 0;
-        for (ClusterReplicas share : placement.spec().clusters()) {
-            unplaced -= share.replicas();
-            desired +=
-                    Optional.ofNullable(views.get(share.cluster()))
-                            .filter(_ -> upToDate.getOrDefault(share.cluster(), false))
-                            .flatMap(view -> view.autoscaledReplicas(workload))
-                            .orElse(share.replicas());
-        }
-        return desired + Math.max(0, unplaced);
+    /** Returns the assigned or autoscaled replicas of a member. */
+    private int wantedIn(ClusterReplicas share, Map<ClusterName, Boolean> upToDate) {
+        return Optional.ofNullable(views.get(share.cluster()))
+                .filter(_ -> upToDate.getOrDefault(share.cluster(), false))
+                .flatMap(view -> view.autoscaledReplicas(workload))
+                .orElse(share.replicas());
     }
 
-    private Condition healthyCondition(int desired, List<Placement.ClusterStatus> clusters) {
+    private Condition healthyCondition(
+            Map<ClusterName, Boolean> upToDate, List<Placement.ClusterStatus> clusters) {
         boolean isCustomWorkload =
                 workload.type().group().contains(".") && placement.spec().request().pods() > 0;
         if (!DesiredObject.isWorkload(workload.type()) && !isCustomWorkload) {
@@ -276,7 +268,28 @@ final class PlacementStatusBuilder {
             return Condition.of(
                     Placement.HEALTHY, false, "InterpreterFailed", interpreterError.get(), now);
         }
-        int ready = clusters.stream().mapToInt(Placement.ClusterStatus::ready).sum();
+        Map<ClusterName, Integer> wanted = new HashMap<>();
+        placement
+                .spec()
+                .clusters()
+                .forEach(share -> wanted.put(share.cluster(), wantedIn(share, upToDate)));
+        int unplaced =
+                Math.max(
+                        0,
+                        placement.spec().replicas()
+                                - ClusterReplicas.total(placement.spec().clusters()));
+        int desired = unplaced + wanted.values().stream().mapToInt(Integer::intValue).sum();
+        // Replicas beyond a member's share are about to go, unless they stand in for unplaced ones.
+        int staying =
+                unplaced
+                        + clusters.stream()
+                                .mapToInt(status ->
+                                        Math.min(
+                                                status.ready(),
+                                                wanted.getOrDefault(status.cluster(), 0)))
+                                .sum();
+        int ready =
+                Math.min(staying, clusters.stream().mapToInt(Placement.ClusterStatus::ready).sum());
         String message =
                 ready
                         + " of "

@@ -122,6 +122,15 @@ class PlacementStatusBuilderTest {
         assertThat(updateStatus().status().clusters().getFirst().ready()).isEqualTo(2);
     }
 
+    @Test
+    void replicasThatAreAboutToBeRemovedAreNotHealthy() {
+        views.put(FRA, TestMemberViews.running(FRA, WEB, 1));
+        views.put(LON, TestMemberViews.running(LON, WEB, 1));
+
+        assertThat(condition(updateStatus(), Placement.HEALTHY).message())
+                .isEqualTo("1 of 2 replicas are ready");
+    }
+
     private Placement updateStatus() {
         stored =
                 new PlacementStatusBuilder(Placement.read(stored), WEB, views, Instant.EPOCH)
