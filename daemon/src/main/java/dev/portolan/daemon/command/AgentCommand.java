@@ -8,6 +8,7 @@ import dev.portolan.members.agent.AgentTiming;
 import dev.portolan.members.agent.KubernetesAgentApi;
 import dev.portolan.members.agent.MemberAgent;
 import dev.portolan.members.agent.PeerProbe;
+import dev.portolan.members.agent.ProbeServer;
 import dev.portolan.members.connect.KubernetesClientSettings;
 import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
@@ -18,7 +19,6 @@ import dev.portolan.model.cluster.ClusterName;
 
 import io.fabric8.kubernetes.client.Config;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpServerOptions;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,7 +46,6 @@ import java.util.function.BooleanSupplier;
                         + " tunnel. `portolan join` installs it.")
 public final class AgentCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = AgentTiming.DEFAULTS.requestTimeout();
-    private static final int PROBE_IDLE_SECONDS = 30;
 
     @Option(
             names = "--member",
@@ -150,27 +149,9 @@ public final class AgentCommand implements Callable<Integer> {
                 Files.readString(Path.of(inCluster.getCaCertFile())));
     }
 
-    /**
-     * Starts the HTTP server for probes. It responds even while the API server is down, which shows
-     * other members that pods still run here.
-     */
     private void startProbeServer(Vertx vertx, BooleanSupplier ready)
             throws IOException, InterruptedException {
-        var options =
-                new HttpServerOptions()
-                        .setIdleTimeout(PROBE_IDLE_SECONDS)
-                        .setHttp2ClearTextEnabled(false);
         VertxFutures.await(
-                vertx.createHttpServer(options)
-                        .requestHandler(request ->
-                                request.response()
-                                        .setStatusCode(
-                                                request.uri().equals("/readyz")
-                                                                && !ready.getAsBoolean()
-                                                        ? 503
-                                                        : 200)
-                                        .end())
-                        .listen(probePort),
-                Duration.ofMinutes(1));
+                ProbeServer.create(vertx, ready).listen(probePort), Duration.ofMinutes(1));
     }
 }

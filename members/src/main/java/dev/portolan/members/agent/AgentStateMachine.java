@@ -1,6 +1,7 @@
 package dev.portolan.members.agent;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.Maps;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencySample;
@@ -175,6 +176,7 @@ final class AgentStateMachine {
         Duration delay = peers.isEmpty() ? peerRetryInterval() : timing.peerRefreshInterval();
         return state.with()
                 .peers(byName)
+                .probeDue(Maps.filterKeys(state.probeDue(), byName::containsKey))
                 .windows(windows)
                 .peersDue(now.plus(delay))
                 .reachability(reachability)

@@ -1,5 +1,6 @@
 package dev.portolan.members.connect;
 
+import com.google.common.cache.CacheBuilder;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
@@ -37,7 +38,7 @@ public final class MemberConnection implements AutoCloseable {
     /** The value of {@link #MANAGED_BY} on the objects that {@code portolan unjoin} removes. */
     public static final String INSTALLER = "portolan-join";
 
-    private static final int MAX_CONFLICT_ATTEMPTS = 4;
+    private static final int MAX_CONFLICT_ATTEMPTS = 4; private static final int MAX_KNOWN_NAMESPACES = 10_000;
 
     /**
      * A resourceVersion that no object has. Server-side apply ignores it when it creates an object
@@ -48,7 +49,7 @@ public final class MemberConnection implements AutoCloseable {
     private final ClusterName member;
     private final KubernetesClient client;
     private final MemberApi api;
-    private final ConcurrentHashMap<Namespace, Boolean> knownNamespaces = new ConcurrentHashMap<>();
+    private final Map<Namespace, Boolean> knownNamespaces = CacheBuilder.newBuilder().maximumSize(MAX_KNOWN_NAMESPACES).<Namespace, Boolean>build().asMap();
     private volatile ApiCatalog catalog = ApiCatalog.EMPTY;
     private volatile Map<ResourceType, CustomKind> customKinds = Map.of();
     private volatile boolean closed;

@@ -148,6 +148,15 @@ class AgentStateMachineTest {
         assertThat(KubernetesAgentApi.parsePeers("{", new ClusterName("fra"))).isEmpty();
     }
 
+    @Test
+    void forgetsTheDueTimeOfAPeerThatHasLeft() {
+        feed(new AgentStateMachine.PeersRead(List.of(LON)), 0);
+        feed(new AgentStateMachine.ProbeFailed(LON.name()), 1);
+        feed(new AgentStateMachine.PeersRead(List.of(ORE)), 2);
+
+        assertThat(state.probeDue()).isEmpty();
+    }
+
     private static AgentReport report(LatencySample... samples) {
         return new AgentReport(List.of(samples), List.of());
     }

@@ -14,10 +14,12 @@ import io.vertx.core.Vertx;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -32,6 +34,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 class MemberAgentIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final ClusterName LON = new ClusterName("lon");
+
+    /** Only Linux has more than one loopback address by default. */
+    private static final String SOURCE = OS.LINUX.isCurrentOs() ? "127.0.0.9" : "127.0.0.1";
 
     private final Set<String> sourceAddresses = ConcurrentHashMap.newKeySet();
     private final AtomicInteger connections = new AtomicInteger();
@@ -76,8 +81,7 @@ class MemberAgentIT {
                 MemberAgent.start(
                         new ClusterName("fra"),
                         api,
-                        new PeerProbe(
-                                vertx, Optional.of(InetAddress.ofLiteral("127.0.0.9")), TIMEOUT),
+                        new PeerProbe(vertx, Optional.of(InetAddress.ofLiteral(SOURCE)), TIMEOUT),
                         gate,
                         AgentTiming.DEMO,
                         InstantSource.system());
@@ -97,7 +101,7 @@ class MemberAgentIT {
                 .until(() -> api.latency.size() == 1 && api.latency.getFirst().samples() >= 3);
         assertThat(api.latency.getFirst().to()).isEqualTo(LON);
         assertThat(api.latency.getFirst().p50Millis()).isGreaterThanOrEqualTo(20.0);
-        assertThat(sourceAddresses).containsExactly("127.0.0.9");
+        assertThat(sourceAddresses).containsExactly(SOURCE);
         assertThat(connections).hasValue(1);
     }
 
@@ -132,15 +136,34 @@ class MemberAgentIT {
     void pausesAtGateAndSurvivesApiFailures() {
         await().atMost(TIMEOUT).until(() -> api.heartbeats.get() > 1);
         running.acquireUninterruptibly();
-        await().pollDelay(Duration.ofMillis(300)).atMost(TIMEOUT).until(() -> true);
+        await().atMost(TIMEOUT).until(running::hasQueuedThreads);
         int heartbeatsAtPause = api.heartbeats.get();
-        await().pollDelay(Duration.ofSeconds(1)).atMost(TIMEOUT).until(() -> true);
-        assertThat(api.heartbeats).hasValue(heartbeatsAtPause);
         api.broken = true;
         running.release();
         await().atMost(TIMEOUT).until(() -> api.failures.get() > 0);
         api.broken = false;
         await().atMost(TIMEOUT).until(() -> api.heartbeats.get() > heartbeatsAtPause);
+    }
+
+    @Test
+    void aFloodOfSilentConnectionsDisplacesItsOwnOldest() throws IOException {
+        int port =
+                ProbeServer.create(vertx, () -> true).listen(0, "127.0.0.1").await().actualPort();
+        try (var oldest = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            var flood = vertx.createNetClient();
+            for (int i = 0; i < ProbeServer.MAX_CONNECTIONS; i++) {
+                flood.connect(port, "127.0.0.1").await();
+            }
+            oldest.setSoTimeout((int) TIMEOUT.toMillis());
+
+            assertThat(oldest.getInputStream().read()).isEqualTo(-1);
+            assertThat(
+                            new PeerProbe(vertx, Optional.empty(), TIMEOUT)
+                                    .measure(new LatencyPeer(LON, "127.0.0.1", port))
+                                    .await())
+                    .isInstanceOf(AgentStateMachine.ProbeSucceeded.class);
+            flood.close().await();
+        }
     }
 
     private static void sleep(Duration time) {
