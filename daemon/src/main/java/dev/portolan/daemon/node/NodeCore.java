@@ -84,7 +84,7 @@ record NodeCore(
                         placement,
                         moves,
                         config.inventory(),
-                        new RelayIdentity(authority));
+                        RelayIdentity.of(authority, control.options()));
         var loops = new LeaderLoops(ports, environment, leaderTimeout(control), hasStoredState);
         lifecycle.add("loops", loops).start();
         return new NodeCore(

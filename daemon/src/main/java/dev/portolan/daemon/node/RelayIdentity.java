@@ -2,7 +2,9 @@ package dev.portolan.daemon.node;
 
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.IssuedCertificate;
+import dev.portolan.control.engines.ControlOptions;
 import dev.portolan.members.pull.LeaderRelay;
+import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.net.TlsIdentity;
 
 import java.net.URI;
@@ -10,13 +12,24 @@ import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The certificate with which a follower asks the leader for a tunnel. Every node issues its own.
  */
-record RelayIdentity(CertificateAuthority authority) implements LeaderRelay.NodeIdentity {
+record RelayIdentity(CertificateAuthority authority, Optional<String> peerHost)
+        implements LeaderRelay.NodeIdentity {
     /** Raft peers, the Kubernetes API and gRPC all reject this name. */
     private static final String NAME = "portolan://control/tunnels/relay";
+
+    static RelayIdentity of(CertificateAuthority authority, ControlOptions options) {
+        return new RelayIdentity(
+                authority,
+                options.peers().stream()
+                        .filter(peer -> peer.node().equals(options.nodeId()))
+                        .map(NodeAddress::host)
+                        .findFirst());
+    }
 
     @Override
     public TlsIdentity certificate() {

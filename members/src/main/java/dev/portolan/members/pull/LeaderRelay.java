@@ -54,6 +54,9 @@ public final class LeaderRelay {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final int MAX_CONNECTIONS = 4096;
 
+    /** Annotation of the Lease: the leader's {@link NodeIdentity#peerHost}. */
+    private static final String PEER_HOST = "portolan.dev/peer-host";
+
     /** The identity of control nodes towards each other. */
     public interface NodeIdentity {
         /** Returns this node's current certificate and key. */
@@ -61,6 +64,9 @@ public final class LeaderRelay {
 
         /** Returns the certificate authority of all nodes, as PEM. */
         String authorityPem();
+
+        /** Returns the host at which the other nodes reach this one, if the settings name it. */
+        Optional<String> peerHost();
 
         /** Returns true if a verified certificate is that of a control node. */
         boolean isControlNode(X509Certificate certificate);
@@ -126,6 +132,9 @@ public final class LeaderRelay {
     private boolean write(HostPort address) {
         ObjectNode lease = ObjectSkeleton.of("coordination.k8s.io/v1", "Lease", LEASE);
         lease.putObject("spec").put("holderIdentity", address.toString());
+        identity.peerHost()
+                .filter(host -> !host.equals(address.host()))
+                .ifPresent(host -> lease.withObject("/metadata/annotations").put(PEER_HOST, host));
         Optional<StoredObject> existing = store.get(LEASE, ReadConsistency.LOCAL);
         return store.write(Write.createOrUpdate(LEASE, Document.wrap(lease), existing))
                 instanceof WriteOutcome.Written;
@@ -141,15 +150,25 @@ public final class LeaderRelay {
                     }
                     Document content = lease.get().content();
                     HostPort leader = HostPort.parse(content.text("spec", "holderIdentity"));
-                    return client.connect(
-                            new WebSocketConnectOptions()
-                                    .setHost(leader.host())
-                                    .setPort(leader.port())
-                                    .setURI(PullProtocol.path(member, PullProtocol.RELAY))
-                                    .setTimeout(CONNECT_TIMEOUT.toMillis())
-                                    .setSsl(true)
-                                    .setSslOptions(tls.get()));
+                    // Agents may arrive at an address that only they can reach. But the API need
+                    // not listen on the peers' network.
+                    return content.optionalText("metadata", "annotations", PEER_HOST)
+                            .map(host ->
+                                    connect(member, new HostPort(host, leader.port()))
+                                            .recover(_ -> connect(member, leader)))
+                            .orElseGet(() -> connect(member, leader));
                 });
+    }
+
+    private Future<WebSocket> connect(ClusterName member, HostPort leader) {
+        return client.connect(
+                new WebSocketConnectOptions()
+                        .setHost(leader.host())
+                        .setPort(leader.port())
+                        .setURI(PullProtocol.path(member, PullProtocol.RELAY))
+                        .setTimeout(CONNECT_TIMEOUT.toMillis())
+                        .setSsl(true)
+                        .setSslOptions(tls.get()));
     }
 
     /**
