@@ -288,6 +288,27 @@ class MemberViewPortsIT {
                 .isEqualTo(managed);
     }
 
+    @ParameterizedTest
+    @CsvSource({"kubectl, false", "operator, true"})
+    void anOperatorCannotAdoptANewerPodOfAnotherClient(String creator, boolean managed)
+            throws InterruptedException {
+        put(ResourceType.CRON_JOBS, "operator", 10, COPY);
+        put(
+                ResourceType.PODS,
+                "newer",
+                11,
+                ownedBy("CronJob", "operator").replace("apps/v1", "batch/v1")
+                        + """
+                        , managedFields: [
+                          {manager: %s, fieldsV1: {'f:spec': {'f:containers': {'k:{"name":"a"}': {'f:name': {}}}}}},
+                          {manager: operator, fieldsV1: {'f:metadata': {'f:ownerReferences': {'k:{"uid":"uid-operator"}': {}}}}}]
+                        """
+                                .formatted(creator));
+
+        assertThat(ports.objects().get(EDGE, pod("newer")).orElseThrow().template().isPresent())
+                .isEqualTo(managed);
+    }
+
     private static ResourceKey pod(String name) {
         return new ResourceKey(ResourceType.PODS, DEFAULT, name);
     }

@@ -3,6 +3,7 @@ package dev.portolan.members.connect;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.resource.Document;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
@@ -35,11 +36,21 @@ public final class DocumentSerialization extends KubernetesSerialization {
 
     /**
      * Returns a listed or watched object, without its managed fields, which are most of its bytes.
+     * An object to which another client has copied Portolan's metadata keeps its managers' names,
+     * which prove that it is no copy.
      */
     public static Document documentOf(GenericKubernetesResource object) {
         var root = (ObjectNode) Objects.requireNonNull(object.getAdditionalProperties().get(TREE));
         if (root.get("metadata") instanceof ObjectNode metadata) {
-            metadata.remove("managedFields");
+            if (metadata.path("annotations").has(ManagedMetadata.CONTENT_DIGEST)
+                    && ManagedMetadata.isWrittenOnlyByOthers(Document.wrap(root))) {
+                metadata.path("managedFields")
+                        .valueStream()
+                        .filter(JsonNode::isObject)
+                        .forEach(entry -> ((ObjectNode) entry).retain("manager"));
+            } else {
+                metadata.remove("managedFields");
+            }
         }
         // List items lack apiVersion and kind, which fabric8 sets only on the wrapper.
         return Document.wrap(

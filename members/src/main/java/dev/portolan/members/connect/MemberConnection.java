@@ -1,6 +1,7 @@
 package dev.portolan.members.connect;
 
 import com.google.common.cache.CacheBuilder;
+
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 
 /**
@@ -38,7 +38,8 @@ public final class MemberConnection implements AutoCloseable {
     /** The value of {@link #MANAGED_BY} on the objects that {@code portolan unjoin} removes. */
     public static final String INSTALLER = "portolan-join";
 
-    private static final int MAX_CONFLICT_ATTEMPTS = 4; private static final int MAX_KNOWN_NAMESPACES = 10_000;
+    private static final int MAX_CONFLICT_ATTEMPTS = 4;
+    private static final int MAX_KNOWN_NAMESPACES = 10_000;
 
     /**
      * A resourceVersion that no object has. Server-side apply ignores it when it creates an object
@@ -49,7 +50,11 @@ public final class MemberConnection implements AutoCloseable {
     private final ClusterName member;
     private final KubernetesClient client;
     private final MemberApi api;
-    private final Map<Namespace, Boolean> knownNamespaces = CacheBuilder.newBuilder().maximumSize(MAX_KNOWN_NAMESPACES).<Namespace, Boolean>build().asMap();
+    private final Map<Namespace, Boolean> knownNamespaces =
+            CacheBuilder.newBuilder()
+                    .maximumSize(MAX_KNOWN_NAMESPACES)
+                    .<Namespace, Boolean>build()
+                    .asMap();
     private volatile ApiCatalog catalog = ApiCatalog.EMPTY;
     private volatile Map<ResourceType, CustomKind> customKinds = Map.of();
     private volatile boolean closed;
@@ -192,7 +197,8 @@ public final class MemberConnection implements AutoCloseable {
         // The cache has no managedFields.
         boolean needsFieldManagers =
                 cached.filter(found ->
-                                !new StaleFields(object, found).isEmpty()
+                                ManagedMetadata.isWrittenOnlyByOthers(found)
+                                        || !new StaleFields(object, found).isEmpty()
                                         || !Placeholders.filledPaths(object, found).isEmpty())
                         .isPresent();
         MemberApi.Response response = new MemberApi.Response(409, Document.empty());
@@ -305,16 +311,21 @@ public final class MemberConnection implements AutoCloseable {
         return change(key, "patch", term, guard, (path, live) -> sendPatch(path, patch, live));
     }
 
-    /** Sends a JSON merge patch, fenced like an apply. Returns empty if the object has changed or is gone. */
-public Optional<Document> patchIfUnchanged(ResourceKey key, Document cached, Document patch, Term term) {
- String action = "patch " + key;
- requireNoNewerTerm(cached, term, action);
- String path = resource(key.type()).path(key.namespace().name(), key.name());
- MemberApi.Response response = sendPatch(path, withFencing(patch, Optional.of(cached), term), cached);
- return response.code() == 409 ? Optional.empty() : api.bodyIfFound(response, action);
-}
+    /**
+     * Sends a JSON merge patch, fenced like an apply. Returns empty if the object has changed or is
+     * gone.
+     */
+    public Optional<Document> patchIfUnchanged(
+            ResourceKey key, Document cached, Document patch, Term term) {
+        String action = "patch " + key;
+        requireNoNewerTerm(cached, term, action);
+        String path = resource(key.type()).path(key.namespace().name(), key.name());
+        MemberApi.Response response =
+                sendPatch(path, withFencing(patch, Optional.of(cached), term), cached);
+        return response.code() == 409 ? Optional.empty() : api.bodyIfFound(response, action);
+    }
 
-private MemberApi.Response sendPatch(String path, Document patch, Document existing) {
+    private MemberApi.Response sendPatch(String path, Document patch, Document existing) {
         String version = existing.text("metadata", "resourceVersion");
         return api.send(
                 "PATCH",

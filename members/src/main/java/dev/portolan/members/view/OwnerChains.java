@@ -9,10 +9,14 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.workload.WorkloadRef;
 
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Finds the template behind a member's object by following its controllers up to a copy that this
@@ -38,6 +42,19 @@ final class OwnerChains {
                     "DaemonSet",
                     "Job",
                     "ReplicationController");
+
+    /**
+     * The managed fields that name an object's creator: those that cannot change in a pod or a
+     * workload, or else the spec.
+     */
+    private static final List<Predicate<JsonNode>> CREATORS_FIELDS =
+            List.of(
+                    fields ->
+                            fields.at("/f:spec/f:containers")
+                                    .valueStream()
+                                    .anyMatch(container -> container.has("f:name")),
+                    fields -> fields.path("f:spec").has("f:selector"),
+                    fields -> fields.has("f:spec"));
 
     private static final String METADATA =
             "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1,application/json";
@@ -65,6 +82,7 @@ final class OwnerChains {
             boolean hasGeneratedName,
             String created,
             boolean isCopy,
+            boolean isAdopted,
             Optional<Reference> controller) {}
 
     private final MemberLink link;
@@ -114,7 +132,8 @@ final class OwnerChains {
 
     /** An operator can adopt objects too, but only the built-in controllers' names are known. */
     private static boolean wasCreatedBy(Facts child, boolean isPod, Facts owner, String ownerKind) {
-        return child.created().compareTo(owner.created()) >= 0
+        return !child.isAdopted()
+                && child.created().compareTo(owner.created()) >= 0
                 && (!ADOPTING_KINDS.contains(ownerKind) || isNamedAfter(child, isPod, owner));
     }
 
@@ -131,14 +150,40 @@ final class OwnerChains {
         // revision.
         boolean isCopy =
                 ManagedMetadata.isManagedBy(object, link.federation())
+                        && !ManagedMetadata.isWrittenOnlyByOthers(object)
                         && (ManagedMetadata.revision(object).isPresent()
                                 || ManagedMetadata.isImport(object));
+        Optional<Reference> controller = ObjectFields.managingOwner(object).map(Reference::of);
         return new Facts(
                 object.name(),
                 object.has("metadata", "generateName"),
                 object.text("metadata", "creationTimestamp"),
                 isCopy,
-                ObjectFields.managingOwner(object).map(Reference::of));
+                controller.filter(owner -> isAdopted(object, owner)).isPresent(),
+                controller);
+    }
+
+    /** Returns true if the field manager of an owner reference has not created the object. */
+    private static boolean isAdopted(Document object, Reference owner) {
+        String reference = "k:{\"uid\":\"" + owner.uid() + "\"}";
+        Set<String> adopters =
+                managers(
+                        object,
+                        fields -> fields.at("/f:metadata/f:ownerReferences").has(reference));
+        return !adopters.isEmpty()
+                && CREATORS_FIELDS.stream()
+                        .map(fields -> managers(object, fields))
+                        .filter(creators -> !creators.isEmpty())
+                        .findFirst()
+                        .filter(creators -> Collections.disjoint(creators, adopters))
+                        .isPresent();
+    }
+
+    private static Set<String> managers(Document object, Predicate<JsonNode> fields) {
+        return object.items("metadata", "managedFields").stream()
+                .filter(entry -> fields.test(entry.path("fieldsV1")))
+                .map(entry -> entry.path("manager").asText())
+                .collect(Collectors.toSet());
     }
 
     private Optional<Facts> find(Namespace namespace, Reference reference)

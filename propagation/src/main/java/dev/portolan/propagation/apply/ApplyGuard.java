@@ -32,11 +32,12 @@ record ApplyGuard(CopyPlan.Apply apply, AdoptionScope adoption)
         if (isPod() && ObjectFields.isTerminating(existing)) {
             return Optional.of("waits until an earlier Pod of the same name has terminated");
         }
-        if (ManagedMetadata.haveSameFederation(existing, apply.body())) {
+        boolean hasOurLabel = ManagedMetadata.haveSameFederation(existing, apply.body());
+        if (hasOurLabel && !ManagedMetadata.isWrittenOnlyByOthers(existing)) {
             return ManagedMetadata.revision(apply.body())
                     .flatMap(own -> checkRevision(existing, own));
         }
-        String owner = existing.labels().get(ManagedMetadata.FEDERATION);
+        String owner = hasOurLabel ? null : existing.labels().get(ManagedMetadata.FEDERATION);
         if (WorkloadAdoption.isAllowedBy(existing)
                 || (owner == null ? adoption.selects(existing) : adoption.otherFederations())) {
             return Optional.empty();
@@ -88,7 +89,9 @@ record ApplyGuard(CopyPlan.Apply apply, AdoptionScope adoption)
     @Override
     public Document retainMemberFields(Document body, Document existing) {
         return IgnoredFields.retain(
-                retainReplicasOrPodSpec(BudgetShare.retain(body, existing), existing), existing, apply.ignored());
+                retainReplicasOrPodSpec(BudgetShare.retain(body, existing), existing),
+                existing,
+                apply.ignored());
     }
 
     private Document retainReplicasOrPodSpec(Document body, Document existing) {

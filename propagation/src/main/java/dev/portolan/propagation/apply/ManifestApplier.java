@@ -6,14 +6,17 @@ import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.policy.LabelSelector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -60,6 +63,9 @@ public record ManifestApplier(
 
     private ApplyStateMachine.Result send(CopyPlan.Apply apply, ApplyContext context) {
         MemberConnection connection = connections.apply(context.member());
+        if (apply.key().type().equals(ResourceType.PODS) && apply.cached().isEmpty()) {
+            requireNoAdopter(apply.body(), connection);
+        }
         var guard = new ApplyGuard(apply, context.adoption());
         Document live = connection.apply(apply.body(), apply.cached(), requireTerm(), guard);
         LOG.atLevel(apply.isRoutine() ? Level.DEBUG : Level.INFO)
@@ -74,12 +80,32 @@ public record ManifestApplier(
         return new ApplyStateMachine.Applied(apply, live);
     }
 
+    /**
+     * A ReplicaSet adopts the Pods that it selects and deletes its surplus, so such a Pod would
+     * start again and again.
+     */
+    private static void requireNoAdopter(Document pod, MemberConnection connection) {
+        for (Document replicaSet :
+                connection.list(ResourceType.REPLICA_SETS, pod.namespace(), Map.of())) {
+            if (replicaSet.read(LabelSelector.class, "spec", "selector").matches(pod.labels())) {
+                throw MemberException.refused(
+                        connection.member(),
+                        "ReplicaSet "
+                                + replicaSet.name()
+                                + " selects this Pod, and would adopt and delete it; change the"
+                                + " Pod's labels");
+            }
+        }
+    }
+
     private ApplyStateMachine.Result patch(CopyPlan.Apply patch, ClusterName member) {
         boolean releases = patch.verb() == CopyPlan.Verb.RELEASE;
         MemberConnection.WriteGuard guard =
                 existing ->
                         Optional.of(NOT_MANAGED)
-                                .filter(_ -> !ManagedMetadata.isManagedBy(existing, federation));
+                                .filter(_ ->
+                                        !ManagedMetadata.isManagedBy(existing, federation)
+                                                || ManagedMetadata.isWrittenOnlyByOthers(existing));
         Optional<Document> live =
                 connections.apply(member).patch(patch.key(), patch.body(), requireTerm(), guard);
         LOG.info(

@@ -85,6 +85,22 @@ class ApplyGuardTest {
                 .contains("metadata.labels.enforce");
     }
 
+    @Test
+    void sparesAnObjectToWhichAnOperatorHasCopiedOurMetadata() {
+        Document own =
+                stamped(configMap("a"), FEDERATION, 1)
+                        .edit(root ->
+                                root.withArray("/metadata/managedFields")
+                                        .addObject()
+                                        .put("manager", "operator"));
+
+        assertThat(
+                        guard(ResourceType.CONFIG_MAPS, configMap("a"), true)
+                                .reasonToRefuse(own)
+                                .orElse(""))
+                .contains("is not managed by this federation");
+    }
+
     /**
      * Returns the guard for an apply at revision 35.
      *
