@@ -65,7 +65,7 @@ class CustomWorkloadFailoverIT {
                                     List.of(
                                             proxy.edit(root ->
                                                     root.withObject("/spec").put("cpu", "20m")))))
-                    .hasMessageContaining("by the 6 running replicas");
+                    .hasMessageContaining("but 6 replicas ask for");
 
             federation.apply(
                     Namespace.NONE,
