@@ -3,6 +3,7 @@ package dev.portolan.api.access;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.access.AccessRequest;
+import dev.portolan.model.autoscale.Autoscaler;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.policy.PlacementQuota;
 import dev.portolan.model.policy.PropagationAnnotations;
@@ -22,6 +23,9 @@ import java.util.TreeSet;
  */
 record QuotaBypassAuthorizer(
         RbacAuthorizer rbacAuthorizer, AdmissionCheck.ObjectLister objectLister) {
+
+    private static final ResourceType REPLICATION_CONTROLLERS =
+            new ResourceType("", "replicationcontrollers");
 
     void check(ObjectWrite write) {
         if (write.key().namespace().isNone() || !mayRunPods(write.type())) {
@@ -50,7 +54,9 @@ record QuotaBypassAuthorizer(
     }
 
     private static boolean mayRunPods(ResourceType type) {
-        return !type.group().isEmpty() || type.equals(ResourceType.PODS);
+        return !type.group().isEmpty()
+                || type.equals(ResourceType.PODS)
+                || type.equals(REPLICATION_CONTROLLERS);
     }
 
     private static Set<String> controls(ResourceType type, Document object) {
@@ -65,6 +71,12 @@ record QuotaBypassAuthorizer(
         }
         if (ObjectFields.finalizers(object).contains(OrphanFinalizer.NAME)) {
             controls.add("the finalizer " + OrphanFinalizer.NAME);
+        }
+        if (type.equals(ResourceType.AUTOSCALERS) && Autoscaler.isPerMember(object)) {
+            controls.add("the annotation " + Autoscaler.PER_MEMBER_ANNOTATION);
+        }
+        if (type.equals(REPLICATION_CONTROLLERS)) {
+            controls.add("a ReplicationController");
         }
         if (type.equals(ResourceType.PLACEMENT_POLICIES)) {
             PropagationRule rule = PropagationRule.read(object);

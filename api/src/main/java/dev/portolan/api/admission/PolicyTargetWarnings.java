@@ -2,11 +2,7 @@ package dev.portolan.api.admission;
 
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.policy.ClusterAffinity;
-import dev.portolan.model.policy.LatencyRule;
-import dev.portolan.model.policy.OverrideRule;
 import dev.portolan.model.policy.PlacementPolicy;
-import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.policy.ResourceSelector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
@@ -19,7 +15,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * An admission check that warns if a placement policy selects no object or names a cluster that has
@@ -79,31 +74,13 @@ final class PolicyTargetWarnings implements AdmissionCheck {
     }
 
     private static Set<ClusterName> unknownClusters(PlacementPolicy policy, Input input) {
-        PlacementPolicy.Spec spec = policy.spec();
-        Stream<ClusterName> referenced =
-                Stream.of(
-                                clusterNames(spec.clusterAffinity()),
-                                spec.replicas().weights().stream()
-                                        .map(ReplicaRule.Weight::clusters)
-                                        .flatMap(PolicyTargetWarnings::clusterNames),
-                                spec.overrides().stream()
-                                        .map(OverrideRule::clusters)
-                                        .flatMap(PolicyTargetWarnings::clusterNames),
-                                spec.latency().clients().stream()
-                                        .map(LatencyRule.Client::cluster)
-                                        .flatMap(Optional::stream))
-                        .flatMap(names -> names);
-        Set<ClusterName> unknown = referenced.collect(Collectors.toCollection(TreeSet::new));
+        Set<ClusterName> unknown = new TreeSet<>(policy.spec().namedClusters());
         if (!unknown.isEmpty()) {
             input.all(ResourceType.MEMBER_CLUSTERS).stream()
                     .map(Document::name)
                     .forEach(member -> unknown.removeIf(name -> name.value().equals(member)));
         }
         return unknown;
-    }
-
-    private static Stream<ClusterName> clusterNames(ClusterAffinity affinity) {
-        return Stream.concat(affinity.clusterNames().stream(), affinity.exclude().stream());
     }
 
     private static String describe(ResourceSelector selector) {

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Reads, watches and waits for the Placement objects that the scheduler writes. Performs no
@@ -76,12 +77,13 @@ final class PlacementReader {
     }
 
     /**
-     * Waits for a decision based on the given workload revision or a later one. On timeout, returns
-     * the existing placement, because the scheduler does not rewrite an unchanged decision.
+     * Waits for a decision based on the given workload revision or a later one. The scheduler does
+     * not rewrite an unchanged decision, so after a timeout an older one counts if it still stands.
      *
-     * @throws RpcException if there is still no placement
+     * @throws RpcException if there is no such decision
      */
-    Placement awaitDecision(ResourceKey key, Revision workloadRevision) {
+    Placement awaitDecision(
+            ResourceKey key, Revision workloadRevision, Predicate<Placement> stillStands) {
         CountDownLatch decided = new CountDownLatch(1);
         Watcher watcher =
                 new Watcher() {
@@ -106,6 +108,9 @@ final class PlacementReader {
             throw new StoreException(StoreException.Reason.UNAVAILABLE, "interrupted", e);
         }
         return current(key)
+                .filter(found ->
+                        !workloadRevision.isAfter(found.spec().basedOn())
+                                || stillStands.test(found))
                 .orElseThrow(() ->
                         new RpcException(
                                 RpcException.Reason.UNDECIDED,

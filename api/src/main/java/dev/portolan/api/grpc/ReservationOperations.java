@@ -48,7 +48,10 @@ final class ReservationOperations {
         this.manifestWriter = manifestWriter;
     }
 
-    /** Applies and places a manifest; see {@link PlacementOperations#place}. */
+    /**
+     * Applies a manifest and returns its decision, which may be partial although the dry run was
+     * not.
+     */
     interface Placer {
         Placement place(String manifest, boolean allOrNothing, UserIdentity caller);
     }
@@ -105,9 +108,20 @@ final class ReservationOperations {
         object.withObject("/metadata")
                 .withObject("/annotations")
                 .put(ReservationAnnotation.UNTIL_ANNOTATION, expiresAt.toString());
+        Placement placement = placer.place(object.toString(), true, caller);
+        var decision = PlacementProtos.toDecision(placement);
+        if (placement.status().unplaced() > 0) {
+            var _ =
+                    release(
+                            ReleaseRequest.newBuilder().setWorkload(decision.getWorkload()).build(),
+                            caller);
+            throw new RpcException(
+                    RpcException.Reason.CONFLICT,
+                    "the reservation is released, because it no longer fits as a whole: "
+                            + placement.status().reason());
+        }
         return ReserveResponse.newBuilder()
-                .setDecision(
-                        PlacementProtos.toDecision(placer.place(object.toString(), true, caller)))
+                .setDecision(decision)
                 .setUntilMillis(expiresAt.toEpochMilli())
                 .build();
     }

@@ -113,19 +113,44 @@ public final class StoreBackedPlacementOperations implements PlacementOperations
 
     @Override
     public Placement place(String manifest, boolean allOrNothing, UserIdentity caller) {
+        Placement placement = applyAndAwait(manifest, allOrNothing, caller);
+        if (allOrNothing && placement.status().unplaced() > 0) {
+            // Undoing the write could delete pods that the object has adopted.
+            throw new RpcException(
+                    RpcException.Reason.CONFLICT,
+                    placement.workload()
+                            + " is stored, but no longer fits as a whole: "
+                            + placement.status().reason());
+        }
+        return placement;
+    }
+
+    /**
+     * @param mustFit whether to store nothing unless a dry run places all replicas
+     */
+    private Placement applyAndAwait(String manifest, boolean mustFit, UserIdentity caller) {
         ObjectNode object = ManifestWriter.parse(manifest);
-        Plan planned = planOrThrow(manifestWriter.dryRun(object.deepCopy(), caller));
-        if (allOrNothing && planned.unplaced() > 0) {
+        Document checked = manifestWriter.dryRun(object.deepCopy(), caller);
+        Plan planned = planOrThrow(checked);
+        if (mustFit && planned.unplaced() > 0) {
             throw new UnplacedReplicasException(planned);
         }
         Document stored = manifestWriter.apply(object, caller, ManifestWriter.FIELD_MANAGER);
+        String version = stored.text("metadata", "resourceVersion");
+        // A write that changes nothing causes no decision, even if the scores have drifted.
+        boolean isRepeated = version.equals(checked.text("metadata", "resourceVersion"));
         ResourceKey key = Placement.key(planned.workload().ref());
         return placementReader
                 .current(key)
                 .filter(current -> isSameDecision(current, planned))
                 .orElseGet(() ->
                         placementReader.awaitDecision(
-                                key, Revision.parse(stored.text("metadata", "resourceVersion"))));
+                                key,
+                                Revision.parse(version),
+                                older ->
+                                        isRepeated
+                                                ? isSameDemand(older, planned)
+                                                : isSameDecision(older, planOrThrow(stored))));
     }
 
     @Override
@@ -155,7 +180,7 @@ public final class StoreBackedPlacementOperations implements PlacementOperations
 
     @Override
     public ReserveResponse reserve(ReserveRequest request, UserIdentity caller) {
-        return reservations.reserve(request, caller, this::place);
+        return reservations.reserve(request, caller, this::applyAndAwait);
     }
 
     @Override
@@ -260,7 +285,11 @@ public final class StoreBackedPlacementOperations implements PlacementOperations
      */
     private static boolean isSameDecision(Placement current, Plan planned) {
         return current.spec().clusters().equals(planned.clusters())
-                && current.spec().replicas() == planned.desiredReplicas()
+                && isSameDemand(current, planned);
+    }
+
+    private static boolean isSameDemand(Placement current, Plan planned) {
+        return current.spec().replicas() == planned.desiredReplicas()
                 && current.spec().request().equals(planned.workload().request())
                 && current.spec().policy().equals(planned.policy().display());
     }

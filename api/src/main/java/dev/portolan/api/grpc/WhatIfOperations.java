@@ -11,7 +11,9 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.workload.WorkloadRef;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * The WhatIf call and the dry run of PlaceBatch, which simulate scheduling without writing.
@@ -57,7 +59,13 @@ final class WhatIfOperations {
                 request.getManifestsList().stream()
                         .map(manifest -> dryRunApply(manifest, caller))
                         .toList();
-        WhatIf.Outcome outcome = whatIf.simulate(List.copyOf(objects));
+        List<WhatIf.Hypothesis> hypotheses = new ArrayList<>(objects);
+        hypotheses.add(
+                new WhatIf.OnlyNamespaces(
+                        objects.stream()
+                                .map(object -> object.key().namespace())
+                                .collect(Collectors.toSet())));
+        WhatIf.Outcome outcome = whatIf.simulate(hypotheses);
         PlaceBatchResponse.Builder response = PlaceBatchResponse.newBuilder().setCommitted(false);
         for (WhatIf.ObjectApplied object : objects) {
             WorkloadRef workload =

@@ -21,6 +21,7 @@ import dev.portolan.api.grpc.v1.WatchPlacementsRequest;
 import dev.portolan.api.grpc.v1.WatchPlacementsResponse;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.WorkloadGang;
 
 import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.client.GrpcClientResponse;
@@ -161,6 +162,56 @@ final class PlacementApiIT {
                                 PlacementApiFixture.ADMIN_TOKEN))
                 .isEqualTo(GrpcStatus.ABORTED);
         assertThat(annotations("reserved")).doesNotContainKey("portolan.dev/reserved-until");
+    }
+
+    @Test
+    void aShortfallAfterTheDryRunIsNoSuccess() throws Exception {
+        var request =
+                PlaceRequest.newBuilder()
+                        .setManifest(inIncompleteGang("whole"))
+                        .setAllOrNothing(true)
+                        .build();
+        assertThat(
+                        client.status(
+                                PlacementServiceGrpcClient.Place,
+                                request,
+                                PlacementApiFixture.ADMIN_TOKEN))
+                .isEqualTo(GrpcStatus.ABORTED);
+
+        var reservation = ReserveRequest.newBuilder().setManifest(inIncompleteGang("held")).build();
+        assertThat(
+                        client.status(
+                                PlacementServiceGrpcClient.Reserve,
+                                reservation,
+                                PlacementApiFixture.ADMIN_TOKEN))
+                .isEqualTo(GrpcStatus.ABORTED);
+        assertThat(federation.deployment("held")).isEmpty();
+    }
+
+    /** A dry run places such a workload, and the scheduling loop holds it back. */
+    private static String inIncompleteGang(String name) {
+        var manifest = ManifestWriter.parse(deployment(name, 2));
+        manifest.withObject("/metadata/annotations")
+                .put(WorkloadGang.NAME_ANNOTATION, name)
+                .put(WorkloadGang.SIZE_ANNOTATION, "2");
+        return manifest.toString();
+    }
+
+    /** The stub scheduler ignores capacity, so the store refuses each commit of the larger pods. */
+    @Test
+    void anOutdatedPlacementIsNotReturnedAsTheDecision() throws Exception {
+        place(deployment("outgrown", 1), false);
+        var manifest = ManifestWriter.parse(deployment("outgrown", 2));
+        manifest.withObject("/spec/template/spec/containers/0/resources/requests")
+                .put("cpu", "1000");
+        var request = PlaceRequest.newBuilder().setManifest(manifest.toString()).build();
+
+        assertThat(
+                        client.status(
+                                PlacementServiceGrpcClient.Place,
+                                request,
+                                PlacementApiFixture.ADMIN_TOKEN))
+                .isEqualTo(GrpcStatus.DEADLINE_EXCEEDED);
     }
 
     private void placeBeforeNextWrite(String name) {

@@ -5,6 +5,7 @@ import static dev.portolan.api.kube.TenantManifests.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.model.autoscale.Autoscaler;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -115,6 +116,34 @@ final class QuotaBypassTest {
                 .containsExactly("orphan", OrphanFinalizer.NAME);
         api.expect(200, "edda", "DELETE", jobs + "/j", "{'propagationPolicy':'Background'}");
         assertThat(api.get(jobs + "/j").code()).isEqualTo(404);
+    }
+
+    @Test
+    void addingPodsWithoutTheSchedulerNeedsTheVerbBypass() {
+        String autoscalers = "/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers";
+        api.expect(
+                201,
+                "edda",
+                "POST",
+                autoscalers,
+                "{'metadata':{'name':'a'},'spec':{'maxReplicas':9,'scaleTargetRef':{'apiVersion':'apps/v1','kind':'Deployment','name':'a'}}}");
+
+        api.expect(
+                403,
+                "edda",
+                "PATCH",
+                autoscalers + "/a",
+                "{'metadata':{'annotations':{'%s':'true'}}}"
+                        .formatted(Autoscaler.PER_MEMBER_ANNOTATION));
+        assertThat(
+                        api.expect(
+                                        403,
+                                        "edda",
+                                        "POST",
+                                        "/api/v1/namespaces/default/replicationcontrollers",
+                                        "{'metadata':{'name':'r'},'spec':{'template':{'metadata':{'labels':{'a':'b'}},'spec':{'containers':[{'name':'c','image':'i'}]}}}}")
+                                .text("message"))
+                .contains("bypass");
     }
 
     @Test

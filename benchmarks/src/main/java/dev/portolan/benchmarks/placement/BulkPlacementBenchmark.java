@@ -43,11 +43,9 @@ final class BulkPlacementBenchmark {
         BulkPlacementBenchmark benchmark = new BulkPlacementBenchmark(generated.view());
         List<PlacementRequest> requests = generated.requests(count, 4);
         long startNanos = System.nanoTime();
-        long placed = requests.stream().mapToLong(benchmark::place).sum();
+        requests.forEach(benchmark::place);
         double seconds = (System.nanoTime() - startNanos) / 1e9;
-        if (placed < count) {
-            throw new IllegalStateException("only " + placed + " replicas were placed");
-        }
+
         return ResultRow.atMost(
                 "initial placement of %,d workloads on %,d clusters, one thread"
                         .formatted(count, CLUSTERS),
@@ -56,7 +54,7 @@ final class BulkPlacementBenchmark {
                 30.0 * count / 100_000);
     }
 
-    private long place(PlacementRequest request) {
+    private void place(PlacementRequest request) {
         FleetView view =
                 new FleetView(
                         emptyFleet.basedOn(),
@@ -66,7 +64,10 @@ final class BulkPlacementBenchmark {
                         Map.of(),
                         List.of());
         Plan plan = scheduler.decide(view, request, NOW);
-        long placed = 0;
+        if (plan.unplaced() > 0) {
+            throw new IllegalStateException(
+                    request.workload().ref() + " is not fully placed: " + plan.reason());
+        }
         for (ClusterReplicas share : plan.clusters()) {
             int cluster = clusterIndexes.getOrDefault(share.cluster(), -1);
             var requested = request.workload().request().times(share.replicas());
@@ -74,8 +75,6 @@ final class BulkPlacementBenchmark {
                     new ReservedCapacity(
                             reserved[cluster].pending().plus(requested),
                             reserved[cluster].total().plus(requested));
-            placed += share.replicas();
         }
-        return placed;
     }
 }

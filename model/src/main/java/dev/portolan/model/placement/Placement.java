@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -298,6 +299,20 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
     /** Returns the key of the policy that made this decision; empty if the Placement names none. */
     public Optional<ResourceKey> policyKey() {
         return PlacementPolicy.keyOf(spec.policy());
+    }
+
+    /** Returns what the pods request beyond the reservation, for the clusters in which they do. */
+    public Map<ClusterName, ResourceVector> unreservedUsage() {
+        Map<ClusterName, ResourceVector> excess = new HashMap<>();
+        for (ClusterStatus report : status.clusters()) {
+            ResourceVector reserved = spec.reservedOn(report.cluster());
+            if (!reserved.covers(report.observed())) {
+                excess.put(
+                        report.cluster(),
+                        report.observed().minus(reserved).max(ResourceVector.ZERO));
+            }
+        }
+        return excess;
     }
 
     /** Returns the member clusters in the spec. */

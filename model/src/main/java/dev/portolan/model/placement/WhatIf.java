@@ -2,11 +2,13 @@ package dev.portolan.model.placement;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.workload.WorkloadRef;
 
 import java.util.List;
+import java.util.Set;
 
 /**
  * A what-if analysis that predicts how placements would change after hypothetical events. It writes
@@ -39,6 +41,13 @@ public interface WhatIf {
 
     /** An object is created or updated. */
     record ObjectApplied(ResourceKey key, Document object) implements Hypothesis {}
+
+    /** Only these namespaces are scheduled, which spares a query the decisions of all others. */
+    record OnlyNamespaces(Set<Namespace> namespaces) implements Hypothesis {
+        public OnlyNamespaces {
+            namespaces = Set.copyOf(namespaces);
+        }
+    }
 
     /** A workload is scaled to this number of replicas. */
     record WorkloadScaled(WorkloadRef workload, int replicas) implements Hypothesis {}

@@ -1,5 +1,6 @@
 package dev.portolan.model.policy;
 
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A user's rules for propagating objects to member clusters and dividing their replicas: a {@code
@@ -108,6 +110,28 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
                         "spread cannot be combined with replicas.minClusters or maxClusters: write"
                                 + " them as {by: cluster, minGroups: .., maxGroups: ..}");
             }
+        }
+
+        /** Returns the clusters that any rule names, sorted. */
+        public List<ClusterName> namedClusters() {
+            Stream<ClusterName> selected =
+                    Stream.of(
+                                    Stream.of(clusterAffinity),
+                                    clusterGroups.stream().map(ClusterGroup::clusterAffinity),
+                                    replicas.weights().stream().map(ReplicaRule.Weight::clusters),
+                                    replicas.limits().stream().map(ReplicaRule.Limit::clusters),
+                                    overrides.stream().map(OverrideRule::clusters))
+                            .flatMap(affinities -> affinities)
+                            .flatMap(affinity ->
+                                    Stream.concat(
+                                            affinity.clusterNames().stream(),
+                                            affinity.exclude().stream()));
+            return Stream.concat(
+                            selected,
+                            latency.clients().stream().flatMap(client -> client.cluster().stream()))
+                    .distinct()
+                    .sorted()
+                    .toList();
         }
 
         /** Returns a copy with another replica rule and without spread rules. */

@@ -3,6 +3,8 @@ package dev.portolan.model.workload;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.ResourceKey;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -15,12 +17,14 @@ import java.util.Set;
  * @param addedDependencies the objects that the copy refers to and the template does not
  * @param failure a sentence that names rule and member, if the overrides cannot be applied
  */
+@RecordBuilder
 public record MemberDemand(
         int replicas,
         ResourceVector request,
         NodeConstraints nodeConstraints,
         List<ResourceKey> addedDependencies,
-        Optional<String> failure) {
+        Optional<String> failure)
+        implements MemberDemandBuilder.With {
     public MemberDemand {
         addedDependencies = List.copyOf(addedDependencies);
     }

@@ -127,10 +127,9 @@ final class BatchScheduler {
         return commitBuilder.stop(placement, term, now);
     }
 
-    /** See {@link CommitBuilder#evictFromDrained}. */
-    Optional<SchedulingEffect.Commit> evictFromDrained(
-            ResourceKey placement, Term term, Instant now) {
-        return commitBuilder.evictFromDrained(placement, term, now);
+    /** See {@link CommitBuilder#evacuate}. */
+    Optional<SchedulingEffect.Commit> evacuate(ResourceKey placement, Term term, Instant now) {
+        return commitBuilder.evacuate(placement, term, now);
     }
 
     /** Returns the plan for a workload as a dry run, without changing any state. */

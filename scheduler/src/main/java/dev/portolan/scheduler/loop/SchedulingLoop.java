@@ -7,6 +7,7 @@ import dev.portolan.model.placement.PlacementPreview;
 import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
@@ -36,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -70,10 +72,20 @@ public final class SchedulingLoop {
     private final ExpiringObjects expiring = new ExpiringObjects(cache);
     private final RetryQueue retries = new RetryQueue();
     private final BatchScheduler scheduler;
+    private final Predicate<Namespace> isScheduled;
     private Optional<Term> term = Optional.empty();
     private Instant lastStepAt = Instant.MIN;
 
     public SchedulingLoop(PlacementDecider decider) {
+        this(decider, _ -> true);
+    }
+
+    /**
+     * Creates a loop for a simulation. The workloads of other namespaces only hold capacity, and
+     * can be preempted.
+     */
+    public SchedulingLoop(PlacementDecider decider, Predicate<Namespace> isScheduled) {
+        this.isScheduled = isScheduled;
         this.scheduler =
                 new BatchScheduler(decider, cache, workloads, inFlight, view, workQueue, skipped);
     }
@@ -167,6 +179,9 @@ public final class SchedulingLoop {
             workloads.trackTemplate(object);
             expiring.track(object.key());
         }
+        cache.placements().keySet().stream()
+                .filter(key -> !isScheduled.test(key.namespace()))
+                .forEach(workloads::tryLoad);
         workQueue.reset();
     }
 
@@ -180,7 +195,8 @@ public final class SchedulingLoop {
         quotaReporter.onObjectChanged(key.type());
         WatchEventClassifier.Scope scope = workQueue.onEvent(event);
         if (scope == WatchEventClassifier.Scope.EVERYTHING
-                || scope == WatchEventClassifier.Scope.NAMESPACE) {
+                || scope == WatchEventClassifier.Scope.NAMESPACE
+                || scope == WatchEventClassifier.Scope.CLUSTER_JOINED) {
             selector.onPolicyChanged();
         }
         if (event.type() == WatchEvent.Type.DELETED) {
@@ -237,6 +253,7 @@ public final class SchedulingLoop {
     private static Optional<SchedulingEffect> eventAfterCommit(SchedulingInput input) {
         return input instanceof SchedulingInput.CommitCompleted completed
                         && completed.outcome() instanceof PlanCommitter.Committed
+                        && !completed.effect().isRepeat()
                 ? Optional.of(completed.effect().event())
                 : Optional.empty();
     }
@@ -247,12 +264,15 @@ public final class SchedulingLoop {
      *
      * <p>New workloads wait until the members have reported any copies that already run there and
      * can be adopted. A workload that is skipped as invalid keeps its placement, but can still be
-     * preempted or evicted by a drain.
+     * preempted or moved off a member that it must leave.
      */
     private boolean scheduleBatch(
             Term leaderTerm, PolicyMatcher matcher, Instant now, List<SchedulingEffect> effects) {
         int freeSlots = MAX_IN_FLIGHT - inFlight.size();
-        List<ResourceKey> keys = workQueue.poll(freeSlots);
+        List<ResourceKey> keys =
+                workQueue.poll(freeSlots).stream()
+                        .filter(key -> isScheduled.test(key.namespace()))
+                        .toList();
         WorkloadSelector.Batch batch = selector.select(keys, matcher, now);
         List<ResourceKey> gangMembers = scheduler.missingGangMembers(batch.selected());
         gangMembers.forEach(workQueue::remove);
@@ -279,7 +299,7 @@ public final class SchedulingLoop {
                     workQueue.addAll(cache.unplaced());
                     workQueue.addAll(inFlight.keys());
                 }
-                scheduler.evictFromDrained(key, leaderTerm, now).ifPresent(effects::add);
+                scheduler.evacuate(key, leaderTerm, now).ifPresent(effects::add);
             }
         }
         if (!commits.isEmpty()) {

@@ -1,5 +1,6 @@
 package dev.portolan.scheduler.loop;
 
+import dev.portolan.model.control.EventSink;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.ResourceKey;
@@ -42,7 +43,7 @@ final class WorkloadSelector {
      * @param dropped the placements without a template or a policy
      * @param stopped the dropped placements that remain, without replicas, to record where their
      *     volumes are
-     * @param effects the deletions of the other dropped placements
+     * @param effects the deletions of the other dropped placements, and warnings
      */
     record Batch(
             Map<ResourceKey, SelectedWorkload> selected,
@@ -80,6 +81,16 @@ final class WorkloadSelector {
                         new ArrayList<>());
         for (ResourceKey key : placements) {
             Optional<StoredObject> template = workloads.template(key);
+            for (StoredObject namesake : workloads.namesakes(key)) {
+                batch.effects()
+                        .add(
+                                new SchedulingEffect.RecordEvent(
+                                        namesake,
+                                        EventSink.Severity.Warning,
+                                        SkippedWorkloadReporter.REASON,
+                                        "an older object of another API group has the same kind and"
+                                            + " name, so this one goes to no cluster; rename it"));
+            }
             Optional<String> parseError = cache.parseErrorOf(key);
             if (template.isPresent() && parseError.isPresent()) {
                 skipped.report(key, template.get(), parseError.get(), now);

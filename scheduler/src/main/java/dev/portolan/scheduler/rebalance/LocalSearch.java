@@ -29,12 +29,19 @@ final class LocalSearch {
      */
     private static final int SINGLE_REPLICA_ODDS = 5;
 
+    /**
+     * The steps for each workload and cluster that a descent gets at least, so that it reaches all
+     * of a large federation.
+     */
+    private static final int MIN_DESCENT_STEPS = 8;
+
     private final ReplicaLayout layout;
     private final int workloadCount;
     private final int clusterCount;
     private final SplittableRandom random;
     private final long maxSteps;
     private long steps;
+    private long descentEnd;
 
     LocalSearch(ReplicaLayout layout, int workloadCount, int clusterCount, long seed, long steps) {
         this.layout = layout;
@@ -58,6 +65,11 @@ final class LocalSearch {
         }
     }
 
+    /** Returns the number of moves that were tried. */
+    long steps() {
+        return steps;
+    }
+
     private int[][] shares() {
         return IntStream.range(0, workloadCount).mapToObj(layout::shares).toArray(int[][]::new);
     }
@@ -68,10 +80,17 @@ final class LocalSearch {
         }
     }
 
-    /** Applies improvements until no single move, with or without an ejection, helps. */
+    /**
+     * Applies improvements until no single move, with or without an ejection, helps, or the budget
+     * is spent.
+     */
     private void descend() {
+        descentEnd =
+                steps + Math.max(maxSteps, (long) MIN_DESCENT_STEPS * workloadCount * clusterCount);
         int unimproved = 0;
-        for (int w = 0; unimproved < workloadCount; w = (w + 1) % workloadCount) {
+        for (int w = 0;
+                unimproved < workloadCount && steps < descentEnd;
+                w = (w + 1) % workloadCount) {
             unimproved = improve(w) ? 0 : unimproved + 1;
         }
     }
@@ -121,7 +140,7 @@ final class LocalSearch {
             int overfullCluster, int incomingWorkload, ObjectiveValue bound) {
         ObjectiveValue best = bound;
         Step found = null;
-        for (int w = 0; w < workloadCount; w++) {
+        for (int w = 0; w < workloadCount && steps < descentEnd; w++) {
             int atSource = w == incomingWorkload ? 0 : layout.share(w, overfullCluster);
             for (int to = 0; atSource > 0 && to < clusterCount; to++) {
                 if (to != overfullCluster && layout.headroom(w, to) >= atSource) {

@@ -28,7 +28,7 @@ public final class Rebalancer implements MoveProposer {
     private final long steps;
 
     /**
-     * @param steps the number of moves to try
+     * @param steps the number of moves to try; the final descent may try as many again
      */
     public Rebalancer(SchedulerProfile profile, long seed, long steps) {
         this.profile = profile;

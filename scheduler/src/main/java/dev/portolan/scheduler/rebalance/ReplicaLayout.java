@@ -56,7 +56,7 @@ final class ReplicaLayout {
                     demands.get(w).demands().requestsDiffer()
                             ? new double[0]
                             : supply.podRequest(demands.get(w), 0);
-            unplaced[w] = demands.get(w).replicas();
+            unplaced[w] = demands.get(w).admittedReplicas();
             for (int c = 0; c < utilizationCosts.length; c++) {
                 unplaced[w] -= shares[w][c];
                 addLoad(w, c, shares[w][c]);

@@ -35,6 +35,7 @@ public final class WorkloadDemand {
     private final MemberDemands demands;
     private final int[] current;
     private final int[] maxReplicas;
+    private final int admittedReplicas;
     private final double[] costs;
     private final double moveCost;
     private final double capacityWeight;
@@ -56,12 +57,18 @@ public final class WorkloadDemand {
             FilterResult result = results.get(c);
             boolean admits = result == FilterResult.ALLOW;
             maxReplicas[c] =
-                    admits ? Math.max(current[c], podsOnEmptyNodes(context, c)) : current[c];
+                    admits
+                            ? Math.max(
+                                    current[c],
+                                    Math.min(
+                                            context.quota().maxOn(c), podsOnEmptyNodes(context, c)))
+                            : current[c];
             allowed.set(c, maxReplicas[c] > 0);
             leaving.set(c, !result.keepsReplicas());
         }
         request = context.request();
         demands = context.demands();
+        admittedReplicas = Math.min(request.workload().replicas(), context.quota().maxTotal());
         costs = costs(profile.scorers(), context);
         moveCost = MAX_SCORE * new StabilityScorer().weight(request);
         capacityWeight = new FreeCapacityScorer().weight(request);
@@ -138,6 +145,11 @@ public final class WorkloadDemand {
 
     public int replicas() {
         return request.workload().replicas();
+    }
+
+    /** Returns the replicas that the rest of the quotas admits. */
+    int admittedReplicas() {
+        return admittedReplicas;
     }
 
     /** Returns the pods that the workload asks for on each cluster, after overrides. */

@@ -14,6 +14,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.scheduler.Scheduler;
 import dev.portolan.scheduler.loop.cache.ChangeTracker;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
 import dev.portolan.scheduler.loop.cache.ModelInterner;
@@ -47,13 +48,14 @@ final class TenantIsolationTest {
     private static final Document WEB = deployment("web", 3, "100m");
 
     private final FirstFitDecider decider = new FirstFitDecider();
+    private PlacementDecider algorithm = decider;
     private final SchedulingLoopHarness harness =
             new SchedulingLoopHarness(
                             (fleet, request, now) -> {
                                 if (request.workload().ref().name().equals("poison")) {
                                     throw new IllegalStateException("a bug");
                                 }
-                                return decider.decide(fleet, request, now);
+                                return algorithm.decide(fleet, request, now);
                             })
                     .with(aCluster("fra"), aCluster("lon"))
                     .apply(POLICY, WEB);
@@ -120,8 +122,13 @@ final class TenantIsolationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"other, 0", "portolan.dev/drained, 1"})
-    void aDrainEvictsASetAsideWorkloadUnlessItIsTolerated(String tolerated, int clustersLeft) {
+    @CsvSource({
+        "portolan.dev/drained, other, lon",
+        "repair, other, lon",
+        "portolan.dev/drained, portolan.dev/drained, fra"
+    })
+    void aTaintMovesASetAsideWorkloadUnlessItIsTolerated(
+            String taint, String tolerated, String cluster) {
         harness.apply(
                 POLICY.edit(root ->
                         root.withObject("/spec")
@@ -131,9 +138,10 @@ final class TenantIsolationTest {
                                 .put("operator", "Exists")));
         setAsideByServices();
 
-        harness.with(aCluster("fra").withTaint(Taint.DRAINED, "", Taint.Effect.NoExecute));
+        algorithm = Scheduler.standard();
+        harness.with(aCluster("fra").withTaint(taint, "", Taint.Effect.NoExecute));
 
-        assertThat(harness.replicasByCluster("web-deployment")).hasSize(clustersLeft);
+        assertThat(harness.replicasByCluster("web-deployment")).isEqualTo(Map.of(cluster, 3));
         assertThat(harness.findPlacement("web-deployment").orElseThrow().status().conditions())
                 .extracting(Condition::reason)
                 .containsExactly("SetAside");
@@ -145,8 +153,33 @@ final class TenantIsolationTest {
     }
 
     @Test
+    void aSetAsideWorkloadFailsOverWithItsLastDependencies() {
+        setAsideByServices();
+
+        harness.with(aCluster("fra").notReadySince(harness.now()))
+                .advanceTime(Duration.ofMinutes(6));
+
+        assertThat(harness.replicasByCluster("web-deployment")).isEqualTo(Map.of("lon", 3));
+        assertThat(harness.findPlacement("web-deployment").orElseThrow().spec().dependencies())
+                .hasSize(1);
+    }
+
+    @Test
+    void aQuotaChangeCausesNoDecisionsInOtherNamespaces() {
+        harness.apply(deployment("waiting", 1, "1000"));
+        decider.requests.clear();
+
+        harness.apply(
+                SchedulingManifests.quota("1")
+                        .edit(root -> root.withObject("/metadata").put("namespace", "other")));
+
+        assertThat(decider.requests).isEmpty();
+    }
+
+    @Test
     void aDrainSparesAWorkloadWhoseTolerationsAreUnreadable() {
         setAsideByServices();
+        algorithm = Scheduler.standard();
         harness.apply(POLICY.edit(root -> root.withObject("/spec").put("tolerations", "all")));
 
         harness.with(aCluster("fra").withTaint(Taint.DRAINED, "", Taint.Effect.NoExecute));
@@ -164,6 +197,7 @@ final class TenantIsolationTest {
                                 .putObject("persistentVolumeClaim")
                                 .put("claimName", "data")));
         setAsideByServices();
+        algorithm = Scheduler.standard();
 
         harness.with(aCluster("fra").withTaint(Taint.DRAINED, "", Taint.Effect.NoExecute));
 

@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
 
 /**
  * Tests that the rebalancer proposes only moves that fit and gain more than they cost. Gain and
@@ -111,6 +112,55 @@ class RebalancerTest {
         assertThat(proposal.waves()).hasSize(2);
         assertThat(proposal.waves().getLast().getFirst().from()).isEmpty();
         assertThat(proposal.waves().getLast().getFirst().gain().unplaced()).isEqualTo(1);
+    }
+
+    @Test
+    void staysWithinAPartlyUsedQuota() {
+        var onCluster =
+                aDeployment("web")
+                        .requesting("1", "1Gi")
+                        .withReplicas(3)
+                        .placedOn("b", 3)
+                        .withQuota("4", "cpu", "2", "a");
+        var inTotal =
+                aDeployment("api")
+                        .requesting("1", "1Gi")
+                        .withReplicas(3)
+                        .withQuota("4", "cpu", "2");
+
+        for (WorkloadFixture workload : List.of(onCluster, inTotal)) {
+            var proposal =
+                    propose(
+                            twoClustersApart(200),
+                            RebalanceBudget.UNLIMITED,
+                            workload.requestWith(clientsAtA()));
+            assertThat(proposal.moves().stream().mapToInt(ReplicaMove::replicas).sum())
+                    .isLessThanOrEqualTo(2);
+        }
+    }
+
+    /**
+     * Each move to the full cluster tries to eject each workload there, which takes quadratic time.
+     */
+    @Test
+    void theDescentStaysWithinItsSteps() {
+        int count = 200;
+        List<PlacementRequest> requests =
+                IntStream.range(0, count)
+                        .mapToObj(w ->
+                                aDeployment("w" + w)
+                                        .requesting("160m", "1Mi")
+                                        .placedOn(w % 2 == 0 ? "a" : "b", 1)
+                                        .requestWith(clientsAtA()))
+                        .toList();
+        var objective =
+                PlacementObjective.of(
+                        SchedulerProfile.standard(), twoClustersApart(200).build(), requests, NOW);
+        var search = new LocalSearch(new ReplicaLayout(objective), count, 2, 1, 4_000);
+
+        search.run();
+
+        assertThat(search.steps()).isBetween(4_000L, 8_100L);
     }
 
     @Test

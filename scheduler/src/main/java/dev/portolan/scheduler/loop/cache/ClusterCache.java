@@ -26,8 +26,6 @@ import dev.portolan.scheduler.loop.policy.WorkloadAffinityIndex;
 import dev.portolan.scheduler.loop.volume.ProtectedVolumeLocator;
 import dev.portolan.scheduler.loop.workload.WorkloadReader;
 
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -59,7 +57,7 @@ public final class ClusterCache {
     private final Map<ResourceKey, Placement> withBlockedPods = new TreeMap<>();
     private final Map<ResourceKey, PlacementPolicy> policies = new TreeMap<>();
     private final TreeMap<ResourceKey, PlacementQuota> quotas = new TreeMap<>();
-    private final Map<ResourceKey, ProtectedApplication> applications = new TreeMap<>();
+    private final TreeMap<ResourceKey, ProtectedApplication> applications = new TreeMap<>();
     private final Map<ResourceKey, MemberService> services = new TreeMap<>();
     private final Map<ResourceKey, String> parseErrors = new HashMap<>();
     private final ModelInterner interner = new ModelInterner();
@@ -78,7 +76,7 @@ public final class ClusterCache {
     private final Map<String, String> policyParseErrors = new HashMap<>();
 
     private final ChangeTracker changes;
-    private @Nullable PolicyMatcher matcher;
+    private PolicyMatcher matcher = new PolicyMatcher();
     private Revision revision = Revision.ZERO;
 
     public ClusterCache(ChangeTracker changes) {
@@ -101,7 +99,7 @@ public final class ClusterCache {
         parseErrors.clear();
         skipped.clear();
         policyParseErrors.clear();
-        matcher = null;
+        matcher = new PolicyMatcher();
         revision = listRevision;
     }
 
@@ -123,14 +121,7 @@ public final class ClusterCache {
 
     public void put(StoredObject object) {
         Optional<Record> before = indexedRule(object.key());
-        PlacementPolicy policy = policies.get(object.key());
-        PolicyMatcher builtMatcher = matcher;
         replace(object);
-        if (policy != null && policy.equals(policies.get(object.key()))) {
-            // A policy's status changes with each new workload, and a new matcher sorts all
-            // policies.
-            matcher = builtMatcher;
-        }
         if (!before.equals(indexedRule(object.key()))) {
             changes.invalidateNamespace(object.key().namespace());
         }
@@ -166,7 +157,10 @@ public final class ClusterCache {
 
             parse(object, PlacementPolicy::read)
                     .ifPresentOrElse(
-                            policy -> policies.put(key, policy),
+                            policy -> {
+                                policies.put(key, policy);
+                                matcher.add(policy);
+                            },
                             () ->
                                     policyParseErrors.put(
                                             PlacementPolicy.display(key.namespace(), key.name()),
@@ -217,12 +211,11 @@ public final class ClusterCache {
         skipped.remove(key);
         if (isPolicy(key.type())) {
             policyParseErrors.remove(PlacementPolicy.display(key.namespace(), key.name()));
-            matcher = null;
+            Optional.ofNullable(policies.remove(key)).ifPresent(matcher::remove);
         }
         placements.remove(key);
         unplaced.remove(key);
         withBlockedPods.remove(key);
-        policies.remove(key);
         permissions.removePolicy(key);
         quotas.remove(key);
         applications.remove(key);
@@ -311,9 +304,7 @@ public final class ClusterCache {
     }
 
     public PolicyMatcher matcher() {
-        if (matcher == null) {
-            matcher = new PolicyMatcher(policies.values());
-        }
+
         return matcher;
     }
 
@@ -382,7 +373,9 @@ public final class ClusterCache {
     }
 
     public ProtectedVolumeLocator protectedVolumes() {
-        return new ProtectedVolumeLocator(applications.values(), this::rpo);
+        return new ProtectedVolumeLocator(
+                namespace -> slice(applications, ResourceType.PROTECTED_APPLICATIONS, namespace),
+                this::rpo);
     }
 
     private Duration rpo(String policy) {

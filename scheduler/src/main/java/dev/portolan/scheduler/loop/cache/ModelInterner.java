@@ -8,6 +8,7 @@ import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.model.workload.WorkloadRef;
+import dev.portolan.scheduler.explain.HeldRequests;
 
 import java.lang.ref.WeakReference;
 import java.util.HashMap;
@@ -36,8 +37,8 @@ public final class ModelInterner {
 
     /**
      * Returns a copy without verdicts, history and conditions, which remain in the stored object.
-     * The reason is kept only if replicas are unplaced, and of the refusals only those by
-     * overrides.
+     * The reason is kept only if replicas are unplaced or requests do not fit, and of the refusals
+     * only those by overrides.
      */
     Placement compact(Placement placement) {
         Placement.Spec spec = placement.spec();
@@ -62,7 +63,10 @@ public final class ModelInterner {
                         new Placement.Status(
                                 List.of(),
                                 status.unplaced(),
-                                status.unplaced() == 0 ? "" : status.reason(),
+                                status.unplaced() == 0
+                                                && !HeldRequests.isReportedIn(status.reason())
+                                        ? ""
+                                        : status.reason(),
                                 List.of(),
                                 Maps.filterKeys(
                                         status.refusals(), PlacementVerdict.OVERRIDE_FAILS::equals),

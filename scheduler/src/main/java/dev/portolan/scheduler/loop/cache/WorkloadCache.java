@@ -1,5 +1,6 @@
 package dev.portolan.scheduler.loop.cache;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.SetMultimap;
 
@@ -22,12 +23,14 @@ import dev.portolan.scheduler.loop.workload.WorkloadReader;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Maps each placement key to its template (the manifest that the user applied) and, once a policy
@@ -41,11 +44,19 @@ public final class WorkloadCache {
     private final PluginResponseCache pluginResponses = new PluginResponseCache();
     private final ModelInterner interner = new ModelInterner();
 
-    /**
-     * The number of parsed workloads at each priority. Lets preemption skip its search if no victim
-     * can exist.
-     */
-    private final TreeMap<Integer, Integer> countByPriority = new TreeMap<>();
+    /** The workloads that have pods, by priority, and in each with the largest pods first. */
+    private final TreeMap<Integer, Set<SizedWorkload>> byPriority = new TreeMap<>();
+
+    /** By placement key, the templates that an older one of another API group keeps from it. */
+    private final SetMultimap<ResourceKey, ResourceKey> namesakes =
+            MultimapBuilder.hashKeys().treeSetValues().build();
+
+    private record SizedWorkload(long millicores, ResourceKey placement) {
+        static final Comparator<SizedWorkload> LARGEST_FIRST =
+                Comparator.comparingLong(SizedWorkload::millicores)
+                        .reversed()
+                        .thenComparing(SizedWorkload::placement);
+    }
 
     private final SetMultimap<GangScheduling.GangKey, ResourceKey> gangMembers =
             MultimapBuilder.hashKeys().treeSetValues().build();
@@ -66,7 +77,8 @@ public final class WorkloadCache {
     public void clear() {
         templateKeys.clear();
         parsed.clear();
-        countByPriority.clear();
+        byPriority.clear();
+        namesakes.clear();
         gangMembers.clear();
         changes.invalidateAll();
     }
@@ -76,11 +88,27 @@ public final class WorkloadCache {
         if (!PlaceableObjects.canBePlaced(object.key())) {
             return;
         }
-        if (cache.get(object.key()).filter(PlaceableObjects::isTemplate).isPresent()) {
-            templateKeys.put(placementKeyOf(object), object.key());
-        } else {
-            templateKeys.remove(placementKeyOf(object), object.key());
-        }
+        ResourceKey placement = placementKeyOf(object);
+        Set<ResourceKey> claimants = new TreeSet<>(namesakes.removeAll(placement));
+        claimants.add(object.key());
+        Optional.ofNullable(templateKeys.remove(placement)).ifPresent(claimants::add);
+        claimants.stream()
+                .flatMap(key -> cache.get(key).stream())
+                .filter(PlaceableObjects::isTemplate)
+                .sorted(Comparator.comparing(StoredObject::created))
+                .forEachOrdered(template -> {
+                    if (templateKeys.putIfAbsent(placement, template.key()) != null) {
+                        namesakes.put(placement, template.key());
+                    }
+                });
+    }
+
+    /**
+     * Returns the newer templates with the name and kind of a placement's own. Admission refuses
+     * them, unless they are created at the same moment.
+     */
+    public List<StoredObject> namesakes(ResourceKey placement) {
+        return namesakes.get(placement).stream().flatMap(key -> cache.get(key).stream()).toList();
     }
 
     /** Returns the placement keys of all templates, whether or not a policy selects them. */
@@ -247,18 +275,33 @@ public final class WorkloadCache {
 
     private void index(ResourceKey placement, Workload workload) {
         GangScheduling.keyOf(workload).ifPresent(gang -> gangMembers.put(gang, placement));
-        countByPriority.merge(workload.priority().value(), 1, Integer::sum);
+        if (workload.request().pods() > 0) {
+            byPriority
+                    .computeIfAbsent(
+                            workload.priority().value(),
+                            _ -> new TreeSet<>(SizedWorkload.LARGEST_FIRST))
+                    .add(new SizedWorkload(workload.request().cpu().value(), placement));
+        }
     }
 
     private void unindex(ResourceKey placement, @Nullable Workload workload) {
         if (workload != null) {
             GangScheduling.keyOf(workload).ifPresent(gang -> gangMembers.remove(gang, placement));
-            countByPriority.computeIfPresent(
-                    workload.priority().value(), (_, count) -> count == 1 ? null : count - 1);
+            var entry = new SizedWorkload(workload.request().cpu().value(), placement);
+            byPriority.computeIfPresent(
+                    workload.priority().value(),
+                    (_, peers) -> peers.remove(entry) && peers.isEmpty() ? null : peers);
         }
     }
 
-    public boolean hasPriorityBelow(int priority) {
-        return !countByPriority.isEmpty() && countByPriority.firstKey() < priority;
+    /** Returns the number of workloads that have pods of a lower priority. */
+    public int countBelow(int priority) {
+        return byPriority.headMap(priority).values().stream().mapToInt(Set::size).sum();
+    }
+
+    /** Returns a lazy view of their placements, by lowest priority and then largest pods. */
+    public Iterable<ResourceKey> below(int priority) {
+        return Iterables.transform(
+                Iterables.concat(byPriority.headMap(priority).values()), SizedWorkload::placement);
     }
 }

@@ -1,6 +1,7 @@
 package dev.portolan.scheduler.loop.commit;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.control.Term;
@@ -11,7 +12,6 @@ import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.policy.PlacementPolicy;
-import dev.portolan.model.policy.Toleration;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -21,6 +21,7 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.model.workload.WorkloadRef;
 import dev.portolan.scheduler.explain.HeldRequests;
+import dev.portolan.scheduler.explain.PlanSummary;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
 import dev.portolan.scheduler.loop.cache.InFlightPlacements;
 import dev.portolan.scheduler.loop.cache.WorkloadCache;
@@ -38,7 +39,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Converts the scheduler's plans into commit effects, including those for the victims of
@@ -55,6 +55,8 @@ public final class CommitBuilder {
     private final WorkloadCache workloads;
     private final InFlightPlacements inFlight;
     private final PreemptionPlanner preemption;
+    private final PlacementDecider decider;
+    private final SchedulingView view;
 
     /** The store revision that the latest decision was based on. */
     private Revision lastBaseRevision = Revision.ZERO;
@@ -75,6 +77,8 @@ public final class CommitBuilder {
         this.cache = cache;
         this.workloads = workloads;
         this.inFlight = inFlight;
+        this.decider = decider;
+        this.view = view;
         this.preemption =
                 new PreemptionPlanner(decider, cache, workloads, inFlight, view, nominationGrace);
     }
@@ -138,54 +142,73 @@ public final class CommitBuilder {
     }
 
     /**
-     * Returns the commit that evicts a set-aside workload from drained members, if there are any.
-     * The scheduler skips such a workload as invalid or oversized, so it would otherwise block the
-     * drain. The replicas get no replacement until the workload is corrected. They stay if the
-     * policy tolerates the drain or is unreadable, or if their volumes tie them to the cluster or
-     * are replicated.
+     * Returns the commit that moves a set-aside workload off drained, tainted or lost members. It
+     * keeps the size and the dependencies of its last decision. It stays if its own manifest or its
+     * policy is unreadable, or if it has volumes, whose claims may be what cannot be read.
      */
-    public Optional<SchedulingEffect.Commit> evictFromDrained(
-            ResourceKey key, Term term, Instant now) {
-        List<ClusterReplicas> shares =
-                cache.placement(key).map(found -> found.spec().clusters()).orElse(List.of());
-        if (inFlight.contains(key)
-                || cache.parseErrorOf(key).isPresent()
-                || shares.stream().noneMatch(share -> mustLeave(share.cluster(), List.of()))) {
+    public Optional<SchedulingEffect.Commit> evacuate(ResourceKey key, Term term, Instant now) {
+        Placement current = cache.placement(key).orElse(null);
+        if (current == null
+                || inFlight.contains(key)
+                || current.members().stream().noneMatch(this::mayEvict)) {
             return Optional.empty();
         }
-        Workload workload = workloads.readManifest(key).orElse(null);
-        if (workload == null || workload.request().pods() == 0) {
-            return Optional.empty();
-        }
-        StoredObject template = workloads.template(key).orElseThrow();
-        Optional<PlacementPolicy> policy = cache.matcher().match(template.content());
-        List<Toleration> tolerations =
-                policy.map(found -> found.spec().tolerations()).orElse(List.of());
-        List<ClusterReplicas> remaining =
-                shares.stream().filter(share -> !mustLeave(share.cluster(), tolerations)).toList();
-        if (remaining.equals(shares)
-                || policy.map(workload::isPinnedToVolumes).orElse(workload.hasPersistentData())
-                || !cache.protectedVolumes().applicationFor(workload.ref()).isEmpty()) {
-            return Optional.empty();
-        }
-        String reason =
-                "evicted from drained members; the replicas are not replaced while the workload is"
-                        + " set aside";
-        Optional<StoredObject> stored = cache.get(key);
-        PlacementRenderer.Rendered next =
-                PlacementRenderer.preempted(
-                        stored.orElseThrow(), remaining, workload.hasPersistentData(), reason, now);
-        return Optional.of(beginCommit(key, next, warning(template, "Evicted", reason), term));
+        return replan(current, now)
+                .filter(plan ->
+                        current.spec().clusters().stream()
+                                .anyMatch(
+                                        share -> mayEvict(share.cluster()) && shrinks(share, plan)))
+                .map(plan ->
+                        beginCommit(
+                                key,
+                                PlacementRenderer.moved(
+                                        cache.get(key).orElseThrow(),
+                                        plan.clusters(),
+                                        plan.unplaced(),
+                                        plan.describeChange(),
+                                        now),
+                                warning(
+                                        workloads.template(key).orElseThrow(),
+                                        "Moved",
+                                        plan.describeChange()),
+                                term));
     }
 
-    private boolean mustLeave(ClusterName cluster, List<Toleration> tolerations) {
-        return Stream.ofNullable(cache.members().get(cluster))
-                .flatMap(member -> member.spec().taints().stream())
-                .filter(taint ->
-                        taint.key().equals(Taint.DRAINED)
-                                && taint.effect() == Taint.Effect.NoExecute)
-                .anyMatch(taint ->
-                        tolerations.stream().noneMatch(toleration -> toleration.tolerates(taint)));
+    private boolean mayEvict(ClusterName cluster) {
+        MemberCluster member = cache.members().get(cluster);
+        return member == null
+                || member.lostSince().isPresent()
+                || member.spec().taints().stream()
+                        .anyMatch(taint -> taint.effect() == Taint.Effect.NoExecute);
+    }
+
+    private static boolean shrinks(ClusterReplicas share, Plan plan) {
+        return plan.clusters().stream()
+                .noneMatch(next ->
+                        next.cluster().equals(share.cluster())
+                                && next.replicas() >= share.replicas());
+    }
+
+    private Optional<Plan> replan(Placement current, Instant now) {
+        Workload manifest = workloads.readManifest(current.key()).orElse(null);
+        PlacementPolicy policy = cache.matcher().policyOf(current).orElse(null);
+        if (manifest == null
+                || policy == null
+                || manifest.isPinnedToVolumes(policy)
+                || cache.protectedVolumes().applicationFor(manifest.ref()).isPresent()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(
+                    view.decide(
+                            decider,
+                            manifest.withReplicas(current.spec().replicas())
+                                    .withRequest(current.spec().request()),
+                            policy,
+                            now));
+        } catch (RuntimeException e) {
+            return Optional.empty(); // The SetAside event reports a decision that fails.
+        }
     }
 
     private static String describeVictims(
@@ -282,7 +305,22 @@ public final class CommitBuilder {
                         sequence);
         SizeLimit.require(
                 "the Placement", next.content().memoryBytes(), MAX_PLACEMENT_BYTES, "bytes");
-        return beginCommit(key, next, eventFor(template, plan), term);
+        SchedulingEffect.Commit commit = beginCommit(key, next, eventFor(template, plan), term);
+        boolean repeats =
+                !cache.isSkipped(key)
+                        && cache.placement(key)
+                                .filter(current -> repeatsShortfall(current, plan))
+                                .isPresent();
+        return new SchedulingEffect.Commit(commit.commit(), commit.event(), repeats);
+    }
+
+    /** Returns true if the same replicas stay unplaced, and only the excluded clusters differ. */
+    private static boolean repeatsShortfall(Placement current, Plan plan) {
+        return plan.unplaced() > 0
+                && plan.unplaced() == current.status().unplaced()
+                && plan.clusters().equals(current.spec().clusters())
+                && PlanSummary.withoutExclusions(plan.reason())
+                        .equals(PlanSummary.withoutExclusions(current.status().reason()));
     }
 
     /**
@@ -333,6 +371,7 @@ public final class CommitBuilder {
         return new SchedulingEffect.Commit(
                 new PlanCommitter.Commit(
                         key, next.content(), expected, template.key(), template.revision(), term),
-                event);
+                event,
+                false);
     }
 }

@@ -207,6 +207,17 @@ public final class PlacementRenderer {
         Placement.Status before = Placement.read(stored.content()).status();
         int placed = ClusterReplicas.total(Placement.read(stored.content()).spec().clusters());
         int unplaced = Math.max(0, before.unplaced() - (ClusterReplicas.total(clusters) - placed));
+        return moved(stored, clusters, unplaced, reason, now);
+    }
+
+    /** Returns the placement with other clusters, and the rest of its spec unchanged. */
+    static Rendered moved(
+            StoredObject stored,
+            List<ClusterReplicas> clusters,
+            int unplaced,
+            String reason,
+            Instant now) {
+        Placement.Status before = Placement.read(stored.content()).status();
         List<Placement.Decision> history = prependToHistory(before, clusters, reason, now);
         ObjectNode root = stored.content().mutableCopy();
         overrideClusters(root, clusters);

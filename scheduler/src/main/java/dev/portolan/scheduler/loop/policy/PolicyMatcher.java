@@ -1,5 +1,10 @@
 package dev.portolan.scheduler.loop.policy;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.SetMultimap;
+
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.PolicyLimits;
@@ -8,39 +13,40 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
-import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Finds the placement policy that applies to an object. If several select it, the highest priority
- * wins, then a namespaced policy over a cluster-scoped one, then the first by name. Immutable.
+ * wins, then a namespaced policy over a cluster-scoped one, then the first by name. Not
+ * thread-safe.
  */
 public final class PolicyMatcher {
-    private final Map<Namespace, List<PlacementPolicy>> byNamespace;
+    private final SetMultimap<Namespace, PlacementPolicy> byNamespace =
+            MultimapBuilder.hashKeys().treeSetValues(PlacementPolicy.PRECEDENCE).build();
+
+    /** Filled on demand, which is at a namespace's turn in the fair queue. */
     private final Map<Namespace, Long> expressionCosts = new HashMap<>();
-    private final Set<Namespace> withOverrides = new HashSet<>();
+
+    private final Multiset<Namespace> withOverrides = HashMultiset.create();
 
     private final Map<String, PlacementPolicy> byDisplayName = new HashMap<>();
 
-    public PolicyMatcher(Collection<PlacementPolicy> policies) {
-        policies.forEach(policy -> byDisplayName.put(policy.display(), policy));
-        policies.stream()
-                .filter(policy -> !policy.spec().overrides().isEmpty())
-                .forEach(policy -> withOverrides.add(policy.namespace()));
-        byNamespace =
-                policies.stream()
-                        .sorted(PlacementPolicy.PRECEDENCE)
-                        .collect(Collectors.groupingBy(PlacementPolicy::namespace));
-        policies.forEach(policy ->
-                expressionCosts.merge(
-                        policy.namespace(), PolicyLimits.expressionCost(policy.spec()), Math::max));
+    /** Adds a policy whose earlier version, if any, has been removed. */
+    public void add(PlacementPolicy policy) {
+        byDisplayName.put(policy.display(), policy);
+        byNamespace.put(policy.namespace(), policy);
+        expressionCosts.remove(policy.namespace());
+        withOverrides.add(policy.namespace(), policy.spec().overrides().size());
+    }
+
+    public void remove(PlacementPolicy policy) {
+        byDisplayName.remove(policy.display());
+        byNamespace.remove(policy.namespace(), policy);
+        expressionCosts.remove(policy.namespace());
+        withOverrides.remove(policy.namespace(), policy.spec().overrides().size());
     }
 
     /** Returns true if a policy that may select the namespace's objects has overrides. */
@@ -74,11 +80,20 @@ public final class PolicyMatcher {
 
     /** Returns the highest estimated CEL cost among a namespace's policies. */
     public long highestExpressionCost(Namespace namespace) {
-        return expressionCosts.getOrDefault(namespace, 0L);
+        if (!byNamespace.containsKey(namespace)) {
+            return 0;
+        }
+        return expressionCosts.computeIfAbsent(
+                namespace,
+                _ ->
+                        byNamespace.get(namespace).stream()
+                                .mapToLong(policy -> PolicyLimits.expressionCost(policy.spec()))
+                                .max()
+                                .orElseThrow());
     }
 
     private Optional<PlacementPolicy> firstMatch(Namespace namespace, Document object) {
-        return byNamespace.getOrDefault(namespace, List.of()).stream()
+        return byNamespace.get(namespace).stream()
                 .filter(policy -> policy.selects(object))
                 .findFirst();
     }

@@ -22,7 +22,6 @@ import dev.portolan.scheduler.loop.volume.ProtectedVolumeLocator;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -134,7 +133,7 @@ public final class PreemptionPlanner {
         int priority = preemptor.workload().priority().value();
         if (!preemptor.workload().priority().preempts()
                 || preemptor.workload().gang().isPresent()
-                || !workloads.hasPriorityBelow(priority)) {
+                || workloads.countBelow(priority) == 0) {
             return PreemptionResult.NONE;
         }
         return searchVictims(key, preemptor, plan, nominee.isPresent(), now);
@@ -232,19 +231,16 @@ public final class PreemptionPlanner {
                         .collect(Collectors.toSet());
         DisruptionBudgets budgets = new DisruptionBudgets(cache);
         ProtectedVolumeLocator volumes = cache.protectedVolumes();
-        List<Placement> preemptible =
-                cache.placements().values().stream()
-                        .filter(placement -> priorityOf(placement) < preemptorPriority)
-                        .filter(placement -> placement.spec().request().pods() > 0)
-                        .filter(placement -> !inFlight.contains(placement.key()))
-                        .sorted(
-                                Comparator.comparingInt(this::priorityOf)
-                                        .thenComparingLong(placement ->
-                                                -placement.spec().request().cpu().value()))
-                        .toList();
+
         List<Victim> candidates = new ArrayList<>();
         List<Victim> overBudget = new ArrayList<>();
-        for (Placement placement : preemptible) {
+        for (ResourceKey key : workloads.below(preemptorPriority)) {
+            Placement placement = cache.placement(key).orElse(null);
+            if (placement == null
+                    || inFlight.contains(key)
+                    || excluded.containsAll(placement.members())) {
+                continue;
+            }
             int remaining = MAX_CANDIDATES - candidates.size();
             if (remaining == 0) {
                 break;
@@ -272,13 +268,6 @@ public final class PreemptionPlanner {
         }
         candidates.addAll(overBudget);
         return candidates;
-    }
-
-    private int priorityOf(Placement placement) {
-        return workloads
-                .get(placement.key())
-                .map(workload -> workload.priority().value())
-                .orElse(Integer.MAX_VALUE);
     }
 
     /**

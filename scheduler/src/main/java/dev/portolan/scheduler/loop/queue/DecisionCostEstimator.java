@@ -4,13 +4,16 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.workload.Priority;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
 import dev.portolan.scheduler.loop.cache.WorkloadCache;
 import dev.portolan.scheduler.loop.workload.OverrideEvaluator;
+import dev.portolan.scheduler.loop.workload.PodTemplate;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -21,7 +24,8 @@ import java.util.stream.Stream;
 final class DecisionCostEstimator {
     private static final int CEL_COST_PER_UNIT = 2_000;
     private static final int REPLICAS_PER_UNIT = 1_000;
-    private static final int SCANNED_PLACEMENTS_PER_UNIT = 500;
+    private static final int SCANNED_PLACEMENTS_PER_UNIT = 100;
+    private static final int MAX_VICTIMS = 2_000;
     private static final int TEMPLATE_BYTES_PER_UNIT = 32 * 1024;
     private static final int OVERRIDDEN_BYTES_PER_UNIT = 128 * 1024;
     private static final int SCANNED_BYTES_PER_UNIT = 256 * 1024;
@@ -30,7 +34,15 @@ final class DecisionCostEstimator {
     private final WorkloadCache workloads;
     private final Map<Namespace, Long> costByNamespace = new HashMap<>();
 
-    DecisionCostEstimator(ClusterCache cache, WorkloadCache workloads) {
+    private final Set<ResourceKey> changedDependencies;
+
+    /**
+     * @param changedDependencies the keys whose turn includes a scan of the namespace for
+     *     dependents
+     */
+    DecisionCostEstimator(
+            ClusterCache cache, WorkloadCache workloads, Set<ResourceKey> changedDependencies) {
+        this.changedDependencies = changedDependencies;
         this.cache = cache;
         this.workloads = workloads;
     }
@@ -44,20 +56,38 @@ final class DecisionCostEstimator {
                                 templateCost(template.content()) + overrideCost(template.content()))
                         .orElse(0L)
                 + workloads.get(placement).map(workloads::gangSize).orElse(0)
-                + (mayPreempt(placement)
-                        ? cache.placements().size() / SCANNED_PLACEMENTS_PER_UNIT
-                        : 0);
+                + (possibleVictims(placement) + possibleDependents(placement))
+                        / SCANNED_PLACEMENTS_PER_UNIT;
     }
 
-    /** A search for victims scans all placements. */
-    private boolean mayPreempt(ResourceKey placement) {
-        return cache.unplaced().contains(placement)
-                && workloads
+    /**
+     * Any decision may end in a search for victims, even the first, before the template is parsed.
+     */
+    private int possibleVictims(ResourceKey placement) {
+        Stream<Priority> declared =
+                workloads
+                        .template(placement)
+                        .map(template -> PodTemplate.of(template.content()))
+                        .filter(pods -> !pods.spec().isMissingNode())
+                        .map(pods -> cache.workloadReader().priority(pods.priorityClass()))
+                        .stream();
+        Stream<Priority> parsed =
+                workloads
                         .get(placement)
+                        .filter(workload -> workload.request().pods() > 0)
                         .map(Workload::priority)
-                        .filter(priority ->
-                                priority.preempts() && workloads.hasPriorityBelow(priority.value()))
-                        .isPresent();
+                        .stream();
+        return Stream.concat(declared, parsed)
+                .filter(Priority::preempts)
+                .mapToInt(priority -> Math.min(MAX_VICTIMS, workloads.countBelow(priority.value())))
+                .max()
+                .orElse(0);
+    }
+
+    private int possibleDependents(ResourceKey placement) {
+        return changedDependencies.contains(placement)
+                ? workloads.placementKeysIn(placement.namespace()).size()
+                : 0;
     }
 
     private static long templateCost(Document template) {

@@ -14,6 +14,7 @@ import dev.portolan.model.workload.DefaultServiceAccount;
 import dev.portolan.model.workload.JobOutcome;
 import dev.portolan.scheduler.loop.cache.AdoptableWorkloads;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
+import dev.portolan.scheduler.loop.view.OutgoingPods;
 import dev.portolan.scheduler.loop.workload.PlaceableObjects;
 
 import java.util.HashMap;
@@ -44,6 +45,8 @@ public final class WatchEventClassifier {
         ROLLOUT,
         /** The placements that are short of capacity. */
         UNPLACED,
+        /** The placements that are short of capacity in the namespace of the changed quota. */
+        QUOTA,
         /** All placements whose policy reschedules when a cluster joins or becomes ready again. */
         CLUSTER_JOINED,
         /** All placements whose policy reschedules when a cluster's properties change. */
@@ -82,7 +85,7 @@ public final class WatchEventClassifier {
                     : Scope.NOTHING;
         }
         if (type.equals(ResourceType.PLACEMENT_QUOTAS)) {
-            return differs(event, "spec") ? Scope.UNPLACED : Scope.NOTHING;
+            return differs(event, "spec") ? Scope.QUOTA : Scope.NOTHING;
         }
         if (type.equals(ResourceType.PLACEMENTS)) {
             // A status change can free capacity for unplaced replicas, because a reservation counts
@@ -124,7 +127,8 @@ public final class WatchEventClassifier {
                         || changesDefaultAccount(event))) {
             return Scope.DEPENDENTS;
         }
-        return PlaceableObjects.canBePlaced(event.object().key()) && differsAsTemplate(event)
+        return PlaceableObjects.canBePlaced(event.object().key())
+                        && (differsAsTemplate(event) || OutgoingPods.endsUpdate(event, cache))
                 ? Scope.OBJECT
                 : Scope.NOTHING;
     }

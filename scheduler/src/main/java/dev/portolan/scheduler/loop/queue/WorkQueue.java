@@ -1,11 +1,15 @@
 package dev.portolan.scheduler.loop.queue;
 
+import com.google.common.collect.Lists;
+
 import dev.portolan.model.cluster.Taint;
+import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.rollout.Rollout;
 import dev.portolan.model.workload.WorkloadRef;
@@ -16,9 +20,11 @@ import dev.portolan.scheduler.loop.policy.WorkloadAffinityIndex;
 import dev.portolan.scheduler.loop.view.SchedulingView;
 
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -37,6 +43,9 @@ public final class WorkQueue {
      */
     private static final int MAX_AFFINITY_CHANGES = 10_000;
 
+    /** Ends a chain of moves, since two workloads could otherwise chase each other for ever. */
+    private static final int MAX_FOLLOW_DEPTH = 4;
+
     private final ClusterCache cache;
     private final WorkloadCache workloads;
     private final InFlightPlacements inFlight;
@@ -53,6 +62,17 @@ public final class WorkQueue {
 
     private final FairWorkQueue queue = new FairWorkQueue();
     private final Set<AffinityChange> affinityChanges = new LinkedHashSet<>();
+
+    /**
+     * The changed objects whose dependents are looked up at the object's turn in the fair queue.
+     */
+    private final Map<ResourceKey, StoredObject> changedDependencies = new HashMap<>();
+
+    /**
+     * For a placement that is queued because a caller or callee has moved, the moves that led to
+     * it.
+     */
+    private final Map<ResourceKey, Integer> followDepths = new HashMap<>();
 
     /** True if capacity may have become available since the last poll. */
     private boolean capacityFreed;
@@ -80,6 +100,8 @@ public final class WorkQueue {
     public void reset() {
         classifier.clear();
         capacityLimited.clear();
+        changedDependencies.clear();
+        followDepths.clear();
         queue.clear();
         cache.members().values().forEach(classifier::recordBaseline);
         addEverything();
@@ -102,8 +124,9 @@ public final class WorkQueue {
                 trackLabelChange(event);
             }
             case DEPENDENTS -> {
-                queue.add(WorkloadCache.placementKeyOf(event.object()));
-                queue.addAll(workloads.dependentsOf(event.object()));
+                ResourceKey placement = WorkloadCache.placementKeyOf(event.object());
+                queue.add(placement);
+                changedDependencies.put(placement, event.object());
             }
             case PLACEMENT -> {
                 if (!inFlight.matchesStored(key, cache.placement(key))) {
@@ -118,6 +141,10 @@ public final class WorkQueue {
                     placementProtectedBy(key).ifPresentOrElse(queue::add, this::addEverything);
             case ROLLOUT -> queue.add(Rollout.placementKey(key));
             case UNPLACED -> capacityFreed = true;
+            case QUOTA ->
+                    workloads.placementKeysIn(key.namespace()).stream()
+                            .filter(this::mayLackCapacity)
+                            .forEach(queue::add);
             case CLUSTER_JOINED ->
                     addEverythingExcept(policy -> !policy.decideAgain().whenClusterJoins());
             case CLUSTER_CHANGED -> {
@@ -137,6 +164,12 @@ public final class WorkQueue {
 
     private static boolean hasPatches(PlacementPolicy.Spec policy) {
         return policy.overrides().stream().anyMatch(rule -> !rule.jsonPatch().isEmpty());
+    }
+
+    private boolean mayLackCapacity(ResourceKey key) {
+        return cache.unplaced().contains(key)
+                || capacityLimited.contains(key)
+                || inFlight.contains(key);
     }
 
     /** Tracks both the old and the new labels, because affinity terms may match either. */
@@ -236,10 +269,16 @@ public final class WorkQueue {
     public List<ResourceKey> poll(int limit) {
         addAffectedByAffinity();
         addWaitingForCapacity();
-        return queue.poll(
-                Math.max(0, limit),
-                busyKeys(),
-                new DecisionCostEstimator(cache, workloads)::estimate);
+        var costs = new DecisionCostEstimator(cache, workloads, changedDependencies.keySet());
+        List<ResourceKey> batch = queue.poll(Math.max(0, limit), busyKeys(), costs::estimate);
+        for (ResourceKey key : batch) {
+            StoredObject dependency = changedDependencies.remove(key);
+            if (dependency != null) {
+                queue.addAll(workloads.dependentsOf(dependency));
+            }
+        }
+        batch.forEach(queue::remove);
+        return batch;
     }
 
     /** Returns true if a queued placement can be polled now. */
@@ -262,12 +301,24 @@ public final class WorkQueue {
 
     public void remove(ResourceKey placement) {
         queue.remove(placement);
+        changedDependencies.remove(placement);
     }
 
     /**
      * Records whether the latest plan for a placement, committed or not, was limited by capacity.
+     * If it changes the clusters, queues the workload's callers and callees.
      */
     public void onDecision(ResourceKey placement, Plan plan) {
+        int depth = Objects.requireNonNullElse(followDepths.remove(placement), 0);
+        if (depth < MAX_FOLLOW_DEPTH && changesClusters(placement, plan)) {
+            for (ResourceKey peer : view.servicePeersOf(plan.workload())) {
+                if (!peer.equals(placement)
+                        && !isExempt(peer, policy -> !policy.decideAgain().whenClusterChanges())) {
+                    followDepths.put(peer, depth + 1);
+                    queue.add(peer);
+                }
+            }
+        }
         if (plan.capacityLimited()) {
             capacityLimited.add(placement);
         } else {
@@ -275,8 +326,17 @@ public final class WorkQueue {
         }
     }
 
+    private boolean changesClusters(ResourceKey placement, Plan plan) {
+        return cache.placement(placement)
+                .map(Placement::members)
+                .filter(before ->
+                        !before.equals(Lists.transform(plan.clusters(), ClusterReplicas::cluster)))
+                .isPresent();
+    }
+
     /** Stops retrying a dropped placement when capacity is freed. */
     public void forget(ResourceKey placement) {
+        followDepths.remove(placement);
         capacityLimited.remove(placement);
     }
 

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
@@ -94,11 +96,7 @@ public final class PolicyStatusReporter {
                 outdated.stream()
                         .flatMap(key -> cache.get(key).stream())
                         .flatMap(policy ->
-                                statusUpdate(
-                                        policy,
-                                        counts.count(policy.key()),
-                                        Optional.ofNullable(cache.parseErrors().get(policy.key())),
-                                        now)
+                                statusUpdate(policy, counts.count(policy.key()), cache, now)
                                         .stream())
                         .toList();
         outdated.clear();
@@ -123,20 +121,49 @@ public final class PolicyStatusReporter {
         }
     }
 
-    private static Optional<SchedulingEffect.WriteStatus> statusUpdate(
-            StoredObject policy, int selectedCount, Optional<String> parseError, Instant now) {
-        List<Condition> before = conditions(policy);
-        String reason = "InForce";
-        String message = "applies to " + MessageText.count(selectedCount, "object");
-        if (parseError.isPresent()) {
-            reason = "Invalid";
-            message = parseError.get();
-        } else if (selectedCount == 0) {
-            reason = "SelectsNothing";
-            message =
-                    "no object matches, or other policies take precedence for all matching objects";
+    /** A policy is of no use if none of the clusters that it is confined to is a member. */
+    private static Condition accepted(
+            ResourceKey key, int selectedCount, ClusterCache cache, Instant now) {
+        PlacementPolicy policy = cache.policies().get(key);
+        if (policy == null) {
+            return Condition.of(
+                    ACCEPTED, false, "Invalid", cache.parseErrors().getOrDefault(key, ""), now);
         }
-        Condition accepted = Condition.of(ACCEPTED, parseError.isEmpty(), reason, message, now);
+        String message =
+                selectedCount == 0
+                        ? "no object matches, or other policies take precedence for all matching"
+                              + " objects"
+                        : "applies to " + MessageText.count(selectedCount, "object");
+        List<ClusterName> unknown =
+                policy.spec().namedClusters().stream()
+                        .filter(name -> !cache.members().containsKey(name))
+                        .toList();
+        if (unknown.isEmpty()) {
+            return Condition.of(
+                    ACCEPTED,
+                    true,
+                    selectedCount == 0 ? "SelectsNothing" : "InForce",
+                    message,
+                    now);
+        }
+        List<ClusterName> allowed = policy.spec().clusterAffinity().clusterNames();
+        return Condition.of(
+                ACCEPTED,
+                allowed.isEmpty() || allowed.stream().anyMatch(cache.members()::containsKey),
+                "UnknownCluster",
+                message
+                        + "; it names "
+                        + MessageText.count(
+                                unknown.size(), "cluster that has", "clusters that have")
+                        + " not joined: "
+                        + MessageText.list(unknown),
+                now);
+    }
+
+    private static Optional<SchedulingEffect.WriteStatus> statusUpdate(
+            StoredObject policy, int selectedCount, ClusterCache cache, Instant now) {
+        List<Condition> before = conditions(policy);
+        Condition accepted = accepted(policy.key(), selectedCount, cache, now);
         Document updated =
                 policy.content()
                         .edit(root -> {

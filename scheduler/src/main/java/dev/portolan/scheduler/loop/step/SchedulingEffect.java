@@ -21,8 +21,10 @@ public sealed interface SchedulingEffect {
      * SchedulingInput.WriteFailed}.
      *
      * @param event the event to record if the commit succeeds
+     * @param isRepeat whether the event says nothing new, and is only logged
      */
-    record Commit(PlanCommitter.Commit commit, RecordEvent event) implements SchedulingEffect {}
+    record Commit(PlanCommitter.Commit commit, RecordEvent event, boolean isRepeat)
+            implements SchedulingEffect {}
 
     /**
      * Deletes a Placement or an expired template. Only a failure is reported back, as {@link

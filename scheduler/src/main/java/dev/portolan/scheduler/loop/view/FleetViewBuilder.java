@@ -24,7 +24,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -52,6 +54,9 @@ final class FleetViewBuilder {
             MultimapBuilder.hashKeys().treeSetValues().build();
     private final Map<ServiceRef, Map<ClusterName, Integer>> memberEndpoints = new TreeMap<>();
     private final WorkloadAffinityIndex affinityIndex;
+
+    /** The placements that hold more than their latest decision reserves. */
+    private final Map<ResourceKey, TrackedPlacement> shrinking = new HashMap<>();
 
     /** The resources that placements hold on one cluster, which need not be a current member. */
     private static final class ClusterTotals {
@@ -124,7 +129,11 @@ final class FleetViewBuilder {
     void put(Placement placement, Optional<Placement> replaced, Optional<Workload> workload) {
         ResourceKey key = placement.key();
         var releasing = replaced.map(stored -> releasing(stored, placement)).orElse(Map.of());
-        placements.put(key, new TrackedPlacement(placement, workload, releasing));
+        var tracked = new TrackedPlacement(placement, workload, releasing);
+        placements.put(key, tracked);
+        if (!releasing.isEmpty() || !placement.unreservedUsage().isEmpty()) {
+            shrinking.put(key, tracked);
+        }
         addToTotals(placement, 1);
         addReleasingToTotals(releasing, 1);
         affinityIndex.put(placement);
@@ -140,6 +149,7 @@ final class FleetViewBuilder {
         if (removed == null) {
             return;
         }
+        shrinking.remove(key);
         addToTotals(removed.placement(), -1);
         addReleasingToTotals(removed.releasing(), -1);
         affinityIndex.remove(removed.placement());
@@ -175,6 +185,20 @@ final class FleetViewBuilder {
                 services,
                 callers,
                 affinityIndex.relatedWorkloads(workload, policy));
+    }
+
+    /**
+     * Returns the callers of a workload's services, and the backends that it calls in its own
+     * namespace.
+     */
+    Set<ResourceKey> servicePeersOf(Workload workload) {
+        Set<ResourceKey> peers = new TreeSet<>();
+        workload.serves().forEach(service -> peers.addAll(callersByService.get(service)));
+        // A tenant must not be able to set another tenant's workload in motion by calling it.
+        workload.calls().stream()
+                .filter(service -> service.namespace().equals(workload.ref().namespace()))
+                .forEach(service -> peers.addAll(backendsByService.get(service)));
+        return peers;
     }
 
     /** Returns the view with all services, for rebalancing. */
@@ -218,7 +242,8 @@ final class FleetViewBuilder {
         totalsByCluster.forEach((cluster, totals) -> terminating.put(cluster, totals.terminating));
         Optional.ofNullable(placements.get(excluded))
                 .ifPresent(tracked ->
-                        terminatingUsage(tracked.placement())
+                        tracked.placement()
+                                .unreservedUsage()
                                 .forEach((cluster, own) ->
                                         terminating.merge(cluster, own, ResourceVector::minus)));
         terminating.values().removeIf(ResourceVector.ZERO::equals);
@@ -226,10 +251,10 @@ final class FleetViewBuilder {
     }
 
     Map<ClusterName, ResourceVector> terminating(Predicate<Placement> filter) {
-        return placements.values().stream()
+        return shrinking.values().stream()
                 .filter(tracked -> filter.test(tracked.placement()))
                 .flatMap(tracked ->
-                        Stream.of(terminatingUsage(tracked.placement()), tracked.releasing()))
+                        Stream.of(tracked.placement().unreservedUsage(), tracked.releasing()))
                 .flatMap(usage -> usage.entrySet().stream())
                 .collect(
                         Collectors.toMap(
@@ -301,17 +326,9 @@ final class FleetViewBuilder {
         }
         observed.forEach(
                 (cluster, used) -> totalsOf(cluster).add(ResourceVector.ZERO, used.times(sign)));
-        terminatingUsage(placement)
+        placement
+                .unreservedUsage()
                 .forEach((cluster, used) -> totalsOf(cluster).addTerminating(used.times(sign)));
-    }
-
-    private static Map<ClusterName, ResourceVector> terminatingUsage(Placement placement) {
-        Map<ClusterName, ResourceVector> terminating = new HashMap<>();
-        for (Placement.ClusterStatus report : placement.status().clusters()) {
-            ResourceVector reserved = placement.spec().reservedOn(report.cluster());
-            terminating.put(report.cluster(), excessOver(report.observed(), reserved));
-        }
-        return terminating;
     }
 
     /**
@@ -319,7 +336,7 @@ final class FleetViewBuilder {
      * still use is left out, because it already counts as observed usage.
      */
     private static Map<ClusterName, ResourceVector> releasing(Placement stored, Placement next) {
-        Map<ClusterName, ResourceVector> counted = terminatingUsage(next);
+        Map<ClusterName, ResourceVector> counted = new HashMap<>(next.unreservedUsage());
         next.spec()
                 .clusters()
                 .forEach(share ->

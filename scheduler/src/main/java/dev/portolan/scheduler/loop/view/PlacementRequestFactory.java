@@ -15,7 +15,7 @@ import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.model.workload.WorkloadRef;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
-import dev.portolan.scheduler.loop.cache.PluginResponseCache;
+import dev.portolan.scheduler.loop.cache.WorkloadCache;
 import dev.portolan.scheduler.loop.volume.ProtectedVolumeLocator;
 import dev.portolan.scheduler.loop.volume.VolumeClaimIndex;
 import dev.portolan.scheduler.loop.volume.VolumeClaimLocator;
@@ -34,7 +34,7 @@ import java.util.Set;
 record PlacementRequestFactory(
         ClusterCache cache,
         QuotaUsageTracker quotas,
-        PluginResponseCache pluginResponses,
+        WorkloadCache workloads,
         VolumeClaimIndex claims) {
     PlacementRequest create(
             Workload workload,
@@ -47,7 +47,7 @@ record PlacementRequestFactory(
                 new VolumeClaimLocator(workload, current, cache.members().values(), claims)
                         .locate();
         return new PlacementRequest(
-                workload,
+                OutgoingPods.withTheirRequests(workload, cache, workloads),
                 effectivePolicy(adjustForKind(policy, workload.ref()), workload, volumes),
                 current,
                 volumes.locate(
@@ -60,7 +60,7 @@ record PlacementRequestFactory(
                 quotas.limitsFor(workload),
                 policy.spec().plugins().isEmpty()
                         ? List.of()
-                        : pluginResponses.get(Placement.key(workload.ref())),
+                        : workloads.pluginResponses().get(Placement.key(workload.ref())),
                 freedCapacity,
                 locations,
                 permission,

@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -151,7 +152,7 @@ public final class SchedulingView {
     }
 
     private PlacementRequestFactory requestFactory() {
-        return new PlacementRequestFactory(cache, quotas, workloads.pluginResponses(), claims);
+        return new PlacementRequestFactory(cache, quotas, workloads, claims);
     }
 
     /**
@@ -163,10 +164,16 @@ public final class SchedulingView {
         return fleet.terminatingExcept(excluded);
     }
 
-    /** Like {@link #terminatingExcept}, for the placements that match. It visits all placements. */
+    /** Like {@link #terminatingExcept}, for the placements that match. */
     public Map<ClusterName, ResourceVector> terminating(Predicate<Placement> filter) {
         refresh();
         return fleet.terminating(filter);
+    }
+
+    /** Returns the placements that may want to follow a workload that moves. */
+    public Set<ResourceKey> servicePeersOf(Workload workload) {
+        refresh();
+        return fleet.servicePeersOf(workload);
     }
 
     /**

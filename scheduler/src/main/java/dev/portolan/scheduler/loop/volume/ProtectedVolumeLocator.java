@@ -2,17 +2,18 @@ package dev.portolan.scheduler.loop.volume;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.VolumeLocation;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ReplicaStatus;
 import dev.portolan.model.workload.WorkloadRef;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Finds the clusters that hold copies of a workload's replicated volumes, from the status of its
@@ -21,12 +22,13 @@ import java.util.function.Predicate;
  * @param rpoByPolicy returns the recovery point objective of a ReplicationPolicy, given its name
  */
 public record ProtectedVolumeLocator(
-        Collection<ProtectedApplication> applications, Function<String, Duration> rpoByPolicy) {
+        Function<Namespace, Stream<ProtectedApplication>> applications,
+        Function<String, Duration> rpoByPolicy) {
     public Optional<ProtectedApplication> applicationFor(WorkloadRef ref) {
-        return applications.stream()
+        return applications
+                .apply(ref.namespace())
                 .filter(application ->
-                        application.namespace().equals(ref.namespace())
-                                && application.spec().workload().kind().equals(ref.kind())
+                        application.spec().workload().kind().equals(ref.kind())
                                 && application.spec().workload().name().equals(ref.name()))
                 .findFirst();
     }

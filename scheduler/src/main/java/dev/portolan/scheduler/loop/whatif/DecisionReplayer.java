@@ -157,7 +157,7 @@ public final class DecisionReplayer implements PlacementExplainer {
 
     private static Map<ResourceKey, SelectedWorkload> selectAll(
             List<Placement> placements, ClusterCache cache, WorkloadCache workloads) {
-        PolicyMatcher matcher = new PolicyMatcher(cache.policies().values());
+        PolicyMatcher matcher = cache.matcher();
         Map<ResourceKey, SelectedWorkload> selected = new LinkedHashMap<>();
         for (Placement placement : placements) {
             ResourceKey key = placement.key();

@@ -54,7 +54,15 @@ public final class LoopSimulation {
             StoreState state,
             Instant now,
             Consumer<SchedulingEffect.RecordEvent> eventListener) {
-        this.loop = new SchedulingLoop(decider);
+        this(new SchedulingLoop(decider), state, now, eventListener);
+    }
+
+    LoopSimulation(
+            SchedulingLoop loop,
+            StoreState state,
+            Instant now,
+            Consumer<SchedulingEffect.RecordEvent> eventListener) {
+        this.loop = loop;
         this.eventListener = eventListener;
         this.state = state;
         this.now = now;
@@ -94,9 +102,12 @@ public final class LoopSimulation {
     void writeAll(List<Function<StoreState, List<Write>>> changes) {
         List<WatchEvent> events = new ArrayList<>();
         for (Function<StoreState, List<Write>> change : changes) {
-            var applied = state.dryRun(change.apply(state));
-            state = applied.next();
-            events.addAll(applied.events());
+            List<Write> transaction = change.apply(state);
+            if (!transaction.isEmpty()) {
+                var applied = state.dryRun(transaction);
+                state = applied.next();
+                events.addAll(applied.events());
+            }
         }
         if (!events.isEmpty()) {
             runUntilIdle(new SchedulingInput.Changed(events));

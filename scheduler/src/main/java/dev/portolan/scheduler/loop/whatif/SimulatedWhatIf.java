@@ -19,6 +19,7 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.workload.WorkloadRef;
+import dev.portolan.scheduler.loop.SchedulingLoop;
 import dev.portolan.scheduler.loop.status.UnselectedObjectReporter;
 import dev.portolan.scheduler.loop.workload.PlaceableObjects;
 import dev.portolan.scheduler.loop.workload.PodTemplate;
@@ -36,12 +37,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
  * Answers what-if queries with a {@link LoopSimulation} on a copy of this node's state. The loop
  * settles, the hypotheses are applied, the loop settles again, and the difference between the
- * placements is the result. A query costs as much as rescheduling every workload.
+ * placements is the result. A query costs as much as rescheduling every workload, unless it names
+ * {@link OnlyNamespaces}.
  */
 public final class SimulatedWhatIf implements WhatIf {
     /**
@@ -71,8 +74,18 @@ public final class SimulatedWhatIf implements WhatIf {
     /** Simulates as {@link #simulate} does. */
     public Run run(List<Hypothesis> hypotheses) {
         StoreState state = stateSupplier.get();
+        Predicate<Namespace> isScheduled = _ -> true;
+        for (Hypothesis hypothesis : hypotheses) {
+            if (hypothesis instanceof OnlyNamespaces only) {
+                isScheduled = isScheduled.and(only.namespaces()::contains);
+            }
+        }
         LoopSimulation simulation =
-                new LoopSimulation(decider, state, clock.instant(), event -> {});
+                new LoopSimulation(
+                        new SchedulingLoop(decider, isScheduled),
+                        state,
+                        clock.instant(),
+                        event -> {});
         simulation.advanceTime(SETTLE_TIME);
         StoreState settled = simulation.state();
         Map<WorkloadRef, Placement> before = placements(settled);
@@ -145,6 +158,7 @@ public final class SimulatedWhatIf implements WhatIf {
 
     private static List<Write> writesFor(Hypothesis hypothesis, StoreState state) {
         return switch (hypothesis) {
+            case OnlyNamespaces _ -> List.of();
             case ClusterLost lost -> simulateLoss(lost.cluster(), state);
             case ClusterDrained drained -> {
                 ObjectNode taint = Json.tree(new Taint(Taint.DRAINED, "", Taint.Effect.NoExecute));

@@ -28,7 +28,7 @@ public record PodTemplate(JsonNode metadata, JsonNode spec) {
     }
 
     /** Returns {@code priorityClassName}, or an empty string if it is not set. */
-    String priorityClass() {
+    public String priorityClass() {
         return spec.path("priorityClassName").asText();
     }
 

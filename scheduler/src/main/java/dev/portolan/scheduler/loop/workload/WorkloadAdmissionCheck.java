@@ -45,6 +45,10 @@ public final class WorkloadAdmissionCheck {
      *     or would skip it
      */
     public void check(ResourceType type, Document object, Optional<Document> old) {
+        if (old.isEmpty()) {
+            checkNameIsFree(
+                    new ResourceKey(type, object.namespace(), object.name()), object.kind());
+        }
         if (type.equals(ResourceType.PLACEMENT_POLICIES)) {
             if (old.filter(before -> before.at("spec").equals(object.at("spec"))).isEmpty()) {
                 checkOverrides(type, object);
@@ -93,6 +97,28 @@ public final class WorkloadAdmissionCheck {
         } catch (IllegalArgumentException | ArithmeticException e) {
             throw new DocumentException(
                     "spec", "cannot be counted against the namespace's quotas: " + e.getMessage());
+        }
+    }
+
+    /** A Placement is named after an object's name and kind, whatever its API group. */
+    private void checkNameIsFree(ResourceKey key, String kind) {
+        if (!PlaceableObjects.canBePlaced(key)) {
+            return;
+        }
+        for (ResourceType type : store.types()) {
+            if (type.plural().equals(key.type().plural()) && !type.equals(key.type())) {
+                var other = new ResourceKey(type, key.namespace(), key.name());
+                if (PlaceableObjects.canBePlaced(other)
+                        && get(other)
+                                .filter(found -> found.kind().equalsIgnoreCase(kind))
+                                .isPresent()) {
+                    throw new DocumentException(
+                            "metadata.name",
+                            other
+                                    + " has the same kind and name, and the two cannot share a"
+                                    + " Placement; choose another name");
+                }
+            }
         }
     }
 

@@ -168,7 +168,7 @@ public record WorkloadReader(
      * Resolves a PriorityClass as Kubernetes does. A class that exists only in member clusters is
      * ignored.
      */
-    private Priority priority(String className) {
+    public Priority priority(String className) {
         for (Document priorityClass : priorityClasses.get()) {
             if (className.isEmpty()
                     ? priorityClass.at("globalDefault").asBoolean()

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 
 /** Tests that what-if queries predict placement changes without modifying the real state. */
 final class SimulatedWhatIfTest {
@@ -72,6 +73,31 @@ final class SimulatedWhatIfTest {
                 .containsExactly("deployment/web [fra] [lon] 0");
         assertThat(harness.state().revision()).isEqualTo(revision);
         assertThat(harness.replicasByCluster("web-deployment")).containsEntry("fra", 3);
+    }
+
+    @Test
+    void otherNamespacesHoldTheirCapacityButAreNotDecided() {
+        var decider = new FirstFitDecider();
+        var team = Namespace.of("team");
+        Document large =
+                deployment("large", 6, "1")
+                        .edit(root -> root.withObject("/metadata").put("namespace", "team"));
+        harness.with(aPolicy("all").inNamespace("team"));
+
+        var outcome =
+                new SimulatedWhatIf(decider, harness::state, harness::now)
+                        .simulate(
+                                List.of(
+                                        new WhatIf.OnlyNamespaces(Set.of(team)),
+                                        new WhatIf.ObjectApplied(
+                                                new ResourceKey(
+                                                        ResourceType.DEPLOYMENTS, team, "large"),
+                                                large)));
+
+        assertThat(outcome.changes()).extracting(WhatIf.Change::unplaced).containsExactly(6);
+        assertThat(decider.requests)
+                .extracting(request -> request.workload().ref().name())
+                .containsOnly("large");
     }
 
     @Test

@@ -49,6 +49,16 @@ final class WorkloadAdmissionCheckTest {
         admission.check(ResourceType.DEPLOYMENTS, oversized, Optional.of(oversized));
     }
 
+    @Test
+    void refusesTheSameKindAndNameInAnotherApiGroup() {
+        create(new ResourceType("example.com", "deployments"), WEB);
+
+        admission.check(ResourceType.DEPLOYMENTS, deployment("api", 1, "1"), Optional.empty());
+        assertThatThrownBy(() -> admission.check(ResourceType.DEPLOYMENTS, WEB, Optional.empty()))
+                .hasMessageContaining(
+                        "deployments.example.com shop/web has the same kind and name");
+    }
+
     /** The invalid CPU request of -1 makes the scheduler skip the workload. */
     @Test
     void skippedWorkloadCannotGrow() {

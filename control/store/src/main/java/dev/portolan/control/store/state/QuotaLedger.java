@@ -21,8 +21,8 @@ import java.util.Optional;
 
 /**
  * The part of the {@link CapacityLedger} that tracks each namespace's reservations and
- * PlacementQuotas. Observed pod usage is not counted, so the surge of a rolling update needs no
- * quota. Immutable.
+ * PlacementQuotas. Only the scheduler counts observed pods, so the surge of a rolling update needs
+ * no quota. Immutable.
  *
  * @param quotas the quotas by key; malformed ones are ignored
  * @param reserved the totals of each namespace that has Placements

@@ -1,0 +1,95 @@
+package dev.portolan.scheduler.loop.queue;
+
+import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
+import static dev.portolan.scheduler.loop.SchedulingManifests.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.scheduler.loop.cache.ChangeTracker;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+import dev.portolan.scheduler.loop.cache.InFlightPlacements;
+import dev.portolan.scheduler.loop.cache.WorkloadCache;
+import dev.portolan.scheduler.loop.view.SchedulingView;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+
+/** Tests that scans on a namespace's behalf count against its turn in the queue. */
+final class WorkQueueCostTest {
+    private static final int ADDED = 100;
+
+    private final ChangeTracker changes = new ChangeTracker();
+    private final ClusterCache cache = new ClusterCache(changes);
+    private final WorkloadCache workloads = new WorkloadCache(cache, changes);
+    private final InFlightPlacements inFlight = new InFlightPlacements(changes);
+    private final WorkQueue queue =
+            new WorkQueue(
+                    cache,
+                    workloads,
+                    inFlight,
+                    new SchedulingView(cache, workloads, inFlight, changes));
+
+    @BeforeEach
+    void loadWorkloads() {
+        for (int i = 0; i < 500; i++) {
+            workloads.tryLoad(
+                    WorkloadCache.placementKeyOf(
+                            put(ResourceType.DEPLOYMENTS, deployment("old" + i, 1, "1"))));
+        }
+    }
+
+    @Test
+    void aNewWorkloadPaysForTheSearchForVictims() {
+        assertThat(batchAfter(ResourceType.DEPLOYMENTS, i -> deployment("plain" + i, 1, "1")))
+                .hasSize(ADDED);
+        assertThat(
+                        batchAfter(
+                                ResourceType.DEPLOYMENTS,
+                                i ->
+                                        deployment("urgent" + i, 1, "1")
+                                                .edit(root ->
+                                                        root.withObject("/spec/template/spec")
+                                                                .put(
+                                                                        "priorityClassName",
+                                                                        "system-cluster-critical"))))
+                .hasSizeBetween(1, ADDED / 2);
+    }
+
+    @Test
+    void aServicePaysForTheSearchForDependents() {
+        assertThat(batchAfter(ResourceType.SERVICES, i -> service("s" + i)))
+                .hasSizeBetween(1, ADDED / 2);
+    }
+
+    private List<ResourceKey> batchAfter(ResourceType type, IntFunction<Document> manifest) {
+        for (int i = 0; i < ADDED; i++) {
+            StoredObject object = put(type, manifest.apply(i));
+            queue.onEvent(
+                    new WatchEvent(
+                            WatchEvent.Type.ADDED, object.revision(), object, Optional.empty()));
+        }
+        return queue.poll(ADDED);
+    }
+
+    private StoredObject put(ResourceType type, Document manifest) {
+        var object =
+                new StoredObject(
+                        new ResourceKey(type, manifest.namespace(), manifest.name()),
+                        new Revision(1),
+                        new Revision(1),
+                        manifest);
+        cache.put(object);
+        workloads.trackTemplate(object);
+        return object;
+    }
+}
