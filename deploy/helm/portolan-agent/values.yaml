@@ -19,5 +19,8 @@ controlAuthority: ""
 resolvers: []
 # true: `portolan join` leaves the cluster's CoreDNS to you.
 skipDns: false
+# true: the control cluster may write every kind, including CRDs, webhooks and roles with any permission, as the charts of operators need.
+# This equals cluster-admin.
+operators: false
 # true: installs the volume agent, a privileged DaemonSet for disaster recovery.
 volumes: false

@@ -20,6 +20,9 @@ and AgentChartIT checks that both give the same objects.
     {{- $_ := set $arguments "Deployment" (append $arguments.Deployment (printf "--control=%s" .)) }}
   {{- end }}
 {{- end }}
+{{- if .Values.operators }}
+  {{- $files = append $files "operators" }}
+{{- end }}
 {{- if .Values.volumes }}
   {{- $files = concat $files (list "volume-crds" "volumes") }}
 {{- else if .Capabilities.APIVersions.Has "portolan.dev/v1alpha1/VolumeGroup" }}
@@ -45,6 +48,7 @@ data:
   control-ca.crt: {{ quote .Values.controlAuthority }}
   resolvers: {{ join "\n" .Values.resolvers | quote }}
   skip-dns: {{ quote .Values.skipDns }}
+  operators: {{ .Values.operators | default false | quote }}
 
 {{- range $files }}
   {{- range splitList "\n---\n" ($.Files.Get (printf "generated/%s.yaml" .)) }}

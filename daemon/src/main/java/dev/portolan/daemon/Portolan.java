@@ -15,7 +15,9 @@ import dev.portolan.cli.command.JoinTokenCommand;
 import dev.portolan.cli.command.MigrateCommand;
 import dev.portolan.cli.command.NodesCommand;
 import dev.portolan.cli.command.PlaceCommand;
+import dev.portolan.cli.command.PolicyCommand;
 import dev.portolan.cli.command.RebalanceCommand;
+import dev.portolan.cli.command.ReleaseCommand;
 import dev.portolan.cli.command.RolloutCommand;
 import dev.portolan.cli.command.StatusCommand;
 import dev.portolan.cli.command.UnjoinCommand;
@@ -76,6 +78,8 @@ public final class Portolan {
                     DnsCommand.class,
                     ExplainCommand.class,
                     PlaceCommand.class,
+                    PolicyCommand.class,
+                    ReleaseCommand.class,
                     DiffCommand.class,
                     WhatIfCommand.class,
                     RebalanceCommand.class,

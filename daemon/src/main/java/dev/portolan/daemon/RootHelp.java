@@ -15,6 +15,7 @@ final class RootHelp {
             Inspect and troubleshoot:
               status        Show the control nodes, the member clusters, and any problems
               explain       Show where a workload is placed, and why
+              release       Show what of a Helm release has not arrived, and why
               doctor        Diagnose member clusters, and suggest fixes
               console       Open the read-only web console in a browser
 
@@ -25,6 +26,7 @@ final class RootHelp {
               unjoin        Remove a member from the federation, and clean it up
 
             Place and move workloads:
+              policy        Suggest a policy for a Helm release or a folder
               place         Schedule one manifest, and print the decision
               diff          Show what applying manifests would change in each member
               what-if       Simulate a change, and show which workloads would move

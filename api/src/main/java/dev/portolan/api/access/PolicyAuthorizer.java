@@ -193,6 +193,13 @@ final class PolicyAuthorizer {
         if (caller.inAdministratorsGroup()) {
             return;
         }
+        if (!selectors(policy).allMatch(ResourceSelector::hasKind)) {
+            rbacAuthorizer.require(
+                    caller,
+                    AccessRequest.Resource.EVERYTHING,
+                    key,
+                    "an entry of spec.resourceSelectors without a kind selects every kind");
+        }
         checkOverrides(caller, key, policy);
         Set<AccessRequest> checked = new HashSet<>();
         for (ResourceSelector selector : selectors(policy).toList()) {
@@ -218,15 +225,12 @@ final class PolicyAuthorizer {
      */
     private void checkOverrides(UserIdentity caller, ResourceKey key, Document policy) {
         Set<ResourceSelector> checked = new HashSet<>();
+        List<ResourceSelector> placed = selectors(policy).toList();
         for (JsonNode rule : policy.items("spec", "overrides")) {
             JsonNode own = rule.path("resourceSelectors");
-            for (JsonNode entry : own.isEmpty() ? policy.at("spec", "resourceSelectors") : own) {
-                var kind =
-                        new ResourceSelector(
-                                entry.path("apiVersion").asText(),
-                                entry.path("kind").asText(),
-                                Optional.empty(),
-                                Optional.empty());
+            for (ResourceSelector entry :
+                    own.isEmpty() ? placed : List.of(Json.read(own, ResourceSelector[].class))) {
+                var kind = entry.withName(Optional.empty()).withLabelSelector(Optional.empty());
                 if (checked.add(kind)) {
                     String reason =
                             "spec.overrides changes " + kind.apiVersion() + " " + kind.kind();
@@ -308,8 +312,7 @@ final class PolicyAuthorizer {
      * Reads only the selectors, so that a policy with another invalid field can still be deleted.
      */
     private static Stream<ResourceSelector> selectors(Document policy) {
-        return policy.items("spec", "resourceSelectors").stream()
-                .map(selector -> Json.read(selector, ResourceSelector.class));
+        return ResourceSelector.readAll(policy).stream();
     }
 
     private static Document withAuthor(Document policy, Optional<PolicyAuthor> author) {

@@ -6,6 +6,7 @@ import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.autoscale.ScaleTarget;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.policy.HelmMetadata;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -19,6 +20,7 @@ import dev.portolan.model.workload.ReservationAnnotation;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -90,6 +92,7 @@ public final class WriteAuthorizer {
             checkCredentials(write);
             checkPriorityClass(write);
             policyAuthorizer.checkSelectedAdmission(write);
+            checkRelease(write);
             checkReservation(write);
             checkOwners(write);
             new QuotaBypassAuthorizer(rbacAuthorizer, objectLister).check(write);
@@ -281,6 +284,28 @@ public final class WriteAuthorizer {
         return application.spec().groups().stream()
                 .map(group -> VolumeGroup.leaseKey(application.groupName(group)).name())
                 .collect(Collectors.toCollection(HashSet::new));
+    }
+
+    /**
+     * Requires the right to write a Helm release's records in order to add a cluster-scoped object
+     * to it, because the release's policy, now or later, propagates that object. A hook names no
+     * namespace, so it needs the right in all.
+     */
+    private void checkRelease(ObjectWrite write) {
+        if (write.key().namespace().isNone()) {
+            HelmMetadata.releaseOf(write.object())
+                    .filter(release ->
+                            !write.oldObject()
+                                    .flatMap(HelmMetadata::releaseOf)
+                                    .equals(Optional.of(release)))
+                    .ifPresent(release ->
+                            rbacAuthorizer.require(
+                                    write.caller(),
+                                    AccessRequest.Resource.of(
+                                            "create", ResourceType.SECRETS, release.namespace()),
+                                    write.key(),
+                                    "its metadata adds it to a Helm release"));
+        }
     }
 
     private void checkCredentials(ObjectWrite write) {

@@ -44,8 +44,11 @@ final class PolicyTargetWarnings implements AdmissionCheck {
             return Review.ALLOWED;
         }
         List<String> warnings = new ArrayList<>();
-        if (policy.spec().resourceSelectors().stream()
-                .noneMatch(selector -> matchesAnyObject(policy, selector, input))) {
+        // The policy of a whole namespace or release is meant to be applied before its objects.
+        if (input.object().items("spec", "resourceSelectors").stream()
+                        .allMatch(entry -> entry.has("kind"))
+                && policy.spec().resourceSelectors().stream()
+                        .noneMatch(selector -> matchesAnyObject(policy, selector, input))) {
             warnings.add(
                     policy.display()
                             + " selects nothing yet: no object matches spec.resourceSelectors "

@@ -1,6 +1,7 @@
 package dev.portolan.api.admission;
 
 import dev.portolan.api.validation.AdmissionCheck;
+import dev.portolan.model.autoscale.Autoscaler;
 import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.policy.StartAfter;
 import dev.portolan.model.resource.Document;
@@ -22,8 +23,12 @@ import java.util.stream.Collectors;
 final class PropagationAnnotationCheck implements AdmissionCheck {
     private static final Map<String, List<String>> ALLOWED_VALUES =
             Map.of(
-                    PropagationAnnotations.SUSPEND, List.of("true", "false"),
-                    PropagationAnnotations.ON_DELETE, List.of("Keep", "Delete"));
+                    PropagationAnnotations.SUSPEND,
+                    List.of("true", "false"),
+                    Autoscaler.PER_MEMBER_ANNOTATION,
+                    List.of("true", "false"),
+                    PropagationAnnotations.ON_DELETE,
+                    List.of("Keep", "Delete"));
 
     @Override
     public Review review(Input input) {

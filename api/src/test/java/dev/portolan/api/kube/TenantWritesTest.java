@@ -98,6 +98,66 @@ final class TenantWritesTest {
         api.expect(200, "ada", "PATCH", BINDINGS + "/friend-view", label);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    edda | namespaces/default/placementpolicies | {'namespace':'default'}                   | 201
+                    edda | namespaces/default/placementpolicies | {'helmRelease':'web'}                     | 201
+                    otto | namespaces/default/placementpolicies | {'helmRelease':'web'}                     | 403
+                    edda | namespaces/default/placementpolicies | {'namespace':'kube-system'}               | 422
+                    edda | namespaces/default/placementpolicies | {'kind':'Role','namespace':'default'}     | 422
+                    otto | clusterplacementpolicies             | {'helmRelease':'web','namespace':'other'} | 403
+                    root | clusterplacementpolicies             | {'helmRelease':'web','namespace':'other'} | 201
+                    root | clusterplacementpolicies             | {'helmRelease':'web'}                     | 422
+                    root | clusterplacementpolicies             | {}                                        | 422
+                    """)
+    void aSelectorWithoutAKindNeedsPermissionForAllThatItCovers(
+            String user, String collection, String selector, int code) {
+        grant(
+                "otto",
+                "create",
+                "placementpolicies','clusterplacementpolicies",
+                RBAC + "clusterrolebindings");
+        api.expect(
+                code,
+                user,
+                "POST",
+                "/apis/portolan.dev/v1alpha1/" + collection,
+                "{'metadata':{'name':'p'},'spec':{'resourceSelectors':[" + selector + "]}}");
+    }
+
+    @Test
+    void aClusterScopedObjectJoinsOnlyAReleaseOfItsWriter() {
+        grant("edda", "create", "ingressclasses", RBAC + "clusterrolebindings");
+        String classes = "/apis/networking.k8s.io/v1/ingressclasses";
+        String object =
+                "{'metadata':{'name':'c','annotations':{MARK}},'spec':{'controller':'a.io/b'}}";
+        String release = "'meta.helm.sh/release-name':'web','meta.helm.sh/release-namespace':";
+        api.expect(403, "edda", "POST", classes, object.replace("MARK", release + "'other'"));
+        api.expect(403, "edda", "POST", classes, object.replace("MARK", "'helm.sh/hook':'test'"));
+        api.expect(201, "edda", "POST", classes, object.replace("MARK", release + "'default'"));
+    }
+
+    @Test
+    void addingABindingToAPropagatedReleaseNeedsTheVerbBind() {
+        api.expect(
+                201,
+                "root",
+                "POST",
+                "/apis/portolan.dev/v1alpha1/clusterplacementpolicies",
+                "{'metadata':{'name':'p'},'spec':{'resourceSelectors':[{'helmRelease':'web','namespace':'default'}]}}");
+        api.expect(201, "ada", "POST", BINDINGS, binding("friend", "view"));
+        api.expect(
+                403,
+                "ada",
+                "PATCH",
+                BINDINGS + "/friend-view",
+                "{'metadata':{'annotations':{'helm.sh/hook':'test'}}}");
+    }
+
     @Test
     void theAuthorCannotBeForged() {
         grant("edda", "patch", "placementpolicies/status", BINDINGS);

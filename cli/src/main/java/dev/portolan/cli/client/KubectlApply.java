@@ -7,12 +7,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Creates or merge-patches manifests, with the annotation that lets {@code kubectl apply} take them
@@ -25,10 +25,11 @@ public final class KubectlApply {
     private static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
     private final ControlClient client;
-    private final Map<String, JsonNode> resourcesByKind = new HashMap<>();
+    private final KindDiscovery kinds;
 
     public KubectlApply(ControlClient client) {
         this.client = client;
+        kinds = new KindDiscovery(client);
     }
 
     /**
@@ -66,32 +67,22 @@ public final class KubectlApply {
                 || manifest.name().isEmpty()) {
             throw new ClientException("a manifest needs apiVersion, kind and metadata.name");
         }
-        String root =
-                (manifest.apiVersion().contains("/") ? "/apis/" : "/api/") + manifest.apiVersion();
-        JsonNode resource =
-                resourcesByKind.computeIfAbsent(
-                        root + " " + manifest.kind(), _ -> discover(root, manifest));
-        String namespace = manifest.namespace().isNone() ? "default" : manifest.namespace().name();
-        String scope = resource.path("namespaced").asBoolean() ? "/namespaces/" + namespace : "";
-        String plural = resource.path("name").asText();
+        ResourceKey key =
+                kinds.keyOf(manifest, Namespace.of("default"))
+                        .orElseThrow(() ->
+                                new ClientException(
+                                        "no matches for kind \"%s\" in version \"%s\""
+                                                .formatted(
+                                                        manifest.kind(), manifest.apiVersion())));
         Document annotated =
                 manifest.edit(object ->
                         object.withObject("/metadata/annotations")
                                 .put(LAST_APPLIED, manifest.toJson() + "\n"));
-        var answer = client.upsert("PATCH", root + scope + "/" + plural, annotated, QUERY);
-        return ControlClient.require(answer, plural + "/" + manifest.name()).warnings();
-    }
-
-    private JsonNode discover(String root, Document manifest) {
-        for (JsonNode resource : client.find(root).orElse(Document.empty()).items("resources")) {
-            if (resource.path("kind").asText().equals(manifest.kind())
-                    && !resource.path("name").asText().contains("/")) {
-                return resource;
-            }
-        }
-        throw new ClientException(
-                "no matches for kind \"%s\" in version \"%s\""
-                        .formatted(manifest.kind(), manifest.apiVersion()));
+        var answer =
+                client.upsert(
+                        "PATCH", KindDiscovery.collectionPath(manifest, key), annotated, QUERY);
+        return ControlClient.require(answer, key.type().plural() + "/" + manifest.name())
+                .warnings();
     }
 
     private static String at(JsonProcessingException e) {

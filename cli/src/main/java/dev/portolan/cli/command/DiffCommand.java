@@ -5,10 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.client.ControlClient;
-import dev.portolan.cli.client.InputFile;
-import dev.portolan.cli.client.KubectlApply;
+import dev.portolan.cli.client.ManifestFiles;
 import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.cli.report.DiffReport;
 import dev.portolan.model.resource.Document;
@@ -21,11 +19,9 @@ import picocli.CommandLine.Option;
 
 import java.io.IOException;
 import java.net.URLEncoder;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 
 /** {@code portolan diff -f FILE}: shows what applying manifests would change in each member. */
 @Command(
@@ -36,7 +32,6 @@ import java.util.stream.Stream;
                     + " error."
         })
 public final class DiffCommand implements Callable<Integer> {
-    private static final Path STANDARD_INPUT = Path.of("-");
 
     @Mixin private OutputOptions output;
 
@@ -94,35 +89,7 @@ public final class DiffCommand implements Callable<Integer> {
     private ObjectNode readManifests() throws IOException {
         ObjectNode list = Json.mapper().createObjectNode();
         ArrayNode items = list.putArray("items");
-        for (Path argument : files) {
-            for (Path file : manifestFiles(argument)) {
-                String text =
-                        InputFile.read(file.equals(STANDARD_INPUT) ? Path.of("/dev/stdin") : file);
-                for (Document manifest : KubectlApply.read(file.toString(), text)) {
-                    items.addAll(
-                            manifest.kind().endsWith("List") && manifest.has("items")
-                                    ? manifest.items("items")
-                                    : List.of(manifest.node()));
-                }
-            }
-        }
-        if (items.isEmpty()) {
-            throw new ClientException("found no manifest in " + files);
-        }
+        ManifestFiles.read(files, recursive).forEach(manifest -> items.add(manifest.node()));
         return list;
-    }
-
-    /** Returns the files of a directory that kubectl would read, in its order. */
-    private List<Path> manifestFiles(Path argument) throws IOException {
-        if (!Files.isDirectory(argument)) {
-            return List.of(argument);
-        }
-        try (Stream<Path> found = Files.walk(argument, recursive ? Integer.MAX_VALUE : 1)) {
-            return found.filter(file ->
-                            Files.isRegularFile(file)
-                                    && file.toString().matches(".*\\.(ya?ml|json)"))
-                    .sorted()
-                    .toList();
-        }
     }
 }

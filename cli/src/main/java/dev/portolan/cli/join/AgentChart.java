@@ -40,7 +40,9 @@ record AgentChart(MemberInstallation installation, boolean volumes) {
                 .forEach(node -> root.withArray("/controlNodes").add(node.toString()));
         root.put("controlAuthority", installation.controlAuthority());
         installation.chosenResolvers().forEach(root.putArray("resolvers")::add);
-        root.put("skipDns", installation.skipDns()).put("volumes", volumes);
+        root.put("skipDns", installation.skipDns())
+                .put("operators", installation.operators())
+                .put("volumes", volumes);
         return Document.wrap(root);
     }
 

@@ -104,6 +104,15 @@ public final class JoinOptions {
     Map<String, String> labels = new LinkedHashMap<>();
 
     @Option(
+            names = "--operators",
+            description =
+                    "Lets the control cluster write every kind in the member, including CRDs,"
+                        + " webhooks and roles with any permission, as the charts of operators"
+                        + " need. This equals cluster-admin. Later joins keep it; --operators=false"
+                        + " revokes it.")
+    Optional<Boolean> operators = Optional.empty();
+
+    @Option(
             names = "--volumes",
             description =
                     "Installs the volume agent, a privileged DaemonSet that replicates and fences"

@@ -161,6 +161,9 @@ final class JoinPlanner {
                 resolvers,
                 options.skipDns
                         .or(() -> observed.installed().map(MemberInstallation::skipDns))
+                        .orElse(false),
+                options.operators
+                        .or(() -> observed.installed().map(MemberInstallation::operators))
                         .orElse(false));
     }
 

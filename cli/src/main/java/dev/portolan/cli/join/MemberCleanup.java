@@ -50,6 +50,7 @@ record MemberCleanup(ClusterClient cluster, String federationUid, Consumer<Strin
     void revokeAccess() {
         Stream.of(
                         MemberManifests.access(),
+                        MemberManifests.operators(),
                         MemberManifests.volumeAgent().reversed(),
                         MemberManifests.agent().reversed(),
                         MemberManifests.pullOnly())

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  * @param controlAuthority the control cluster's certificate authority, PEM; empty for the system's
  * @param chosenResolvers empty if the control nodes answer DNS
  * @param skipDns true if the user configures the cluster DNS
+ * @param operators true if the control cluster may write every kind, and grant every permission
  */
 record MemberInstallation(
         ClusterName member,
@@ -35,7 +36,8 @@ record MemberInstallation(
         List<URI> controlNodes,
         String controlAuthority,
         List<String> chosenResolvers,
-        boolean skipDns) {
+        boolean skipDns,
+        boolean operators) {
     static final ResourceKey KEY =
             new ResourceKey(ResourceType.CONFIG_MAPS, Namespace.SYSTEM, "portolan-member");
 
@@ -75,7 +77,8 @@ record MemberInstallation(
                         .toList(),
                 configMap.text("data", "control-ca.crt"),
                 configMap.text("data", "resolvers").lines().toList(),
-                Boolean.parseBoolean(configMap.text("data", "skip-dns")));
+                Boolean.parseBoolean(configMap.text("data", "skip-dns")),
+                Boolean.parseBoolean(configMap.text("data", "operators")));
     }
 
     Document toConfigMap() {
@@ -90,7 +93,8 @@ record MemberInstallation(
                         controlNodes.stream().map(URI::toString).collect(Collectors.joining(" ")))
                 .put("control-ca.crt", controlAuthority)
                 .put("resolvers", String.join("\n", chosenResolvers))
-                .put("skip-dns", Boolean.toString(skipDns));
+                .put("skip-dns", Boolean.toString(skipDns))
+                .put("operators", Boolean.toString(operators));
         return Document.wrap(root);
     }
 }

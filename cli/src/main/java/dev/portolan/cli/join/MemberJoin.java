@@ -147,9 +147,7 @@ public final class MemberJoin {
         if (release.isPresent()) {
             progress.accept("left the agent and its RBAC rules to Helm");
         } else {
-            memberObjects().forEach(cluster::apply);
-            progress.accept(
-                    "installed the ServiceAccounts, their RBAC rules, the CRDs and the agent");
+            install(progress);
         }
 
         Optional<Instant> revokeBefore =
@@ -187,6 +185,19 @@ public final class MemberJoin {
             readiness.awaitDns();
         }
         progress.accept(installation.member() + " is Ready");
+    }
+
+    private void install(Consumer<String> progress) {
+        memberObjects().forEach(cluster::apply);
+        progress.accept("installed the ServiceAccounts, their RBAC rules, the CRDs and the agent");
+        if (installation.operators()) {
+            progress.accept(
+                    "allowed operators: the control cluster can write every kind here and grant any"
+                            + " permission, like cluster-admin");
+        } else {
+            MemberManifests.operators()
+                    .forEach(object -> cluster.delete(ClusterClient.keyOf(object)));
+        }
     }
 
     private void removeVolumeAgent(Consumer<String> progress) throws InterruptedException {

@@ -50,6 +50,9 @@ public final class MemberManifests {
     static List<Document> owned(MemberInstallation installation) {
         List<Document> objects = new ArrayList<>(List.of(installation.toConfigMap()));
         objects.addAll(access());
+        if (installation.operators()) {
+            objects.addAll(operators());
+        }
         if (installation.mode() == ConnectionMode.Pull) {
             objects.addAll(pullOnly());
         }
@@ -67,6 +70,11 @@ public final class MemberManifests {
      */
     static List<Document> access() {
         return loadResource("access.yaml");
+    }
+
+    /** Returns the RBAC objects of {@code --operators}. */
+    static List<Document> operators() {
+        return loadResource("operators.yaml");
     }
 
     /** Returns the objects that only pull mode needs. */

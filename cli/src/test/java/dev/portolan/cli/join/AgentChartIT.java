@@ -39,7 +39,13 @@ class AgentChartIT {
         if (!Boolean.getBoolean("portolan.update")) {
             return;
         }
-        for (String name : List.of("access.yaml", "agent.yaml", "pull.yaml", "volumes.yaml")) {
+        for (String name :
+                List.of(
+                        "access.yaml",
+                        "agent.yaml",
+                        "operators.yaml",
+                        "pull.yaml",
+                        "volumes.yaml")) {
             String source =
                     Files.readString(Path.of("src/main/resources/dev/portolan/cli/join", name));
             write("generated/" + name, "# " + NOTICE + "\n" + source);
@@ -128,7 +134,7 @@ class AgentChartIT {
         return HelmChart.named("portolan-agent", namespace);
     }
 
-    private static MemberInstallation installation(ConnectionMode mode, boolean ownDns) {
+    private static MemberInstallation installation(ConnectionMode mode, boolean withOptions) {
         return new MemberInstallation(
                 new ClusterName("007"),
                 "4f2c",
@@ -136,8 +142,9 @@ class AgentChartIT {
                 "registry.example.org/portolan:2",
                 List.of(URI.create("https://192.0.2.1:8443"), URI.create("https://[fd00::1]:8443")),
                 "first line\nsecond line\n",
-                ownDns ? List.of("192.0.2.7:53", "[fd00::7]:53") : List.of(),
-                ownDns);
+                withOptions ? List.of("192.0.2.7:53", "[fd00::7]:53") : List.of(),
+                withOptions,
+                withOptions);
     }
 
     /** Returns the objects by kind and name, with the same manager in their labels. */

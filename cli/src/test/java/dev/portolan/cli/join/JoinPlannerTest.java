@@ -130,6 +130,7 @@ class JoinPlannerTest {
                                 List.of(URI.create("https://192.0.2.9:8443")),
                                 "old",
                                 List.of("192.0.2.9:1053"),
+                                false,
                                 false));
 
         assertThatThrownBy(this::plan).hasMessageContaining("another federation");

@@ -240,7 +240,13 @@ final class LeaderLoops implements AutoCloseable {
                 SystemObjectInitializer system =
                         new SystemObjectInitializer(
                                 control.store(), environment.clock(), environment.random());
-                system.ensureNamespaces(List.of("default", Namespace.SYSTEM.name()));
+                system.ensureNamespaces(
+                        List.of(
+                                "default",
+                                Namespace.SYSTEM.name(),
+                                "kube-system",
+                                "kube-public",
+                                "kube-node-lease"));
                 system.ensureRoles(KindRegistry.federation());
                 return federationUid(control.store());
             } catch (StoreException e) {

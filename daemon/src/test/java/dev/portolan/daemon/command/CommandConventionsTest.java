@@ -63,6 +63,8 @@ class CommandConventionsTest {
                         "encryption status",
                         "explain",
                         "nodes",
+                        "policy suggest",
+                        "release status",
                         "rollout status",
                         "status",
                         "what-if add",

@@ -1,8 +1,11 @@
 package dev.portolan.members.connect;
 
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceType;
 
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Appends advice for the operator to the error messages of a member's API server. Pure. */
 public final class RemediationHints {
@@ -10,8 +13,16 @@ public final class RemediationHints {
             "install its CustomResourceDefinition in the member, or exclude the member in the"
                     + " policy";
     private static final String GRANT_PERMISSION =
-            "to grant the permission, create a ClusterRole for it in the member with the label"
-                    + " portolan.dev/aggregate-to-member: \"true\"";
+            "to grant that, join the member again with --operators, or create a ClusterRole there"
+                    + " with the label portolan.dev/aggregate-to-member: \"true\"";
+
+    private static final Pattern DENIED =
+            Pattern.compile("cannot \\w+ resource \"([\\w.-]+)\" in API group \"([\\w.-]*)\"");
+    private static final Pattern ESCALATION =
+            Pattern.compile("(cluster)?role(binding)?s\\.rbac\\.authorization\\.k8s\\.io \"");
+
+    /** A refused role lists all its rules, which would push the hint out of a stored message. */
+    private static final int MAX_QUOTED_CHARACTERS = 700;
 
     private RemediationHints() {}
 
@@ -25,7 +36,7 @@ public final class RemediationHints {
         return message.replace(
                 GRANT_PERMISSION,
                 """
-                to allow the kind, run in the member: echo '{"apiVersion":"rbac.authorization.k8s.io/v1",\
+                to allow the kind, join with --operators, or run in the member: echo '{"apiVersion":"rbac.authorization.k8s.io/v1",\
                 "kind":"ClusterRole","metadata":{"name":"portolan:%1$s",\
                 "labels":{"portolan.dev/aggregate-to-member":"true"}},"rules":[\
                 {"apiGroups":["%2$s"],"resources":["%3$s"],"verbs":["get","list","watch","create","patch","delete"]},\
@@ -37,7 +48,11 @@ public final class RemediationHints {
 
     /** Returns the server's message, followed by a hint if one is known. */
     public static String withHint(int httpCode, String message) {
-        return hintFor(httpCode, message).map(hint -> message + "; " + hint).orElse(message);
+        String quoted =
+                isEscalation(message)
+                        ? MessageText.abbreviate(message.replace('\n', ' '), MAX_QUOTED_CHARACTERS)
+                        : message;
+        return hintFor(httpCode, message).map(hint -> quoted + "; " + hint).orElse(message);
     }
 
     /** Returns the message for a kind that the member's API does not have. */
@@ -56,9 +71,16 @@ public final class RemediationHints {
                     "change the manifest so that the member admits it, or exclude the member in the"
                             + " policy");
         }
-        if (httpCode == 403
-                && (message.contains("User \"") || message.contains("RBAC permissions"))) {
-            return Optional.of(GRANT_PERMISSION);
+        if (httpCode == 403 && (message.contains("User \"") || isEscalation(message))) {
+            return Optional.of(
+                    neededVerbs(message).map(verbs -> "Portolan needs " + verbs + "; ").orElse("")
+                            + GRANT_PERMISSION);
+        }
+        // Without bind, a binding is refused as not found until the member has its role.
+        if (httpCode == 404 && message.contains("rolebindings.rbac.authorization.k8s.io \"")) {
+            return Optional.of(
+                    "the member lacks the role of this binding; select the role too, or grant"
+                            + " Portolan the verb bind on it");
         }
         if (httpCode == 409 && message.startsWith("Apply failed with")) {
             return Optional.of(
@@ -72,5 +94,46 @@ public final class RemediationHints {
                             : "correct the manifest");
         }
         return Optional.empty();
+    }
+
+    private static boolean isEscalation(String message) {
+        return message.contains("RBAC permissions")
+                || message.contains("to use the aggregationRule");
+    }
+
+    /** Names all verbs that a kind needs, since the member names only the first that is missing. */
+    private static Optional<String> neededVerbs(String message) {
+        Matcher escalation = ESCALATION.matcher(message);
+        if (isEscalation(message) && escalation.find()) {
+            return verbToGrant(ResourceType.parse(escalation.group()).plural());
+        }
+        Matcher denied = DENIED.matcher(message);
+        if (!denied.find()) {
+            return Optional.empty();
+        }
+        var type = new ResourceType(denied.group(2), denied.group(1));
+        String verbs =
+                type.equals(ResourceType.CUSTOM_RESOURCE_DEFINITIONS)
+                        ? "get, list, watch, create and patch"
+                        : "get, list, watch, create, patch and delete";
+        return Optional.of(
+                "the verbs "
+                        + verbs
+                        + " on "
+                        + type
+                        + verbToGrant(type.plural())
+                                .filter(_ -> type.group().equals(ResourceType.ROLES.group()))
+                                .map(verb -> ", and " + verb)
+                                .orElse(""));
+    }
+
+    /** Returns the verb that it takes to grant permissions that one does not hold. */
+    private static Optional<String> verbToGrant(String plural) {
+        return switch (plural) {
+            case "roles", "clusterroles" -> Optional.of("the verb escalate on " + plural);
+            case "rolebindings" -> Optional.of("the verb bind on roles and clusterroles");
+            case "clusterrolebindings" -> Optional.of("the verb bind on clusterroles");
+            default -> Optional.empty();
+        };
     }
 }

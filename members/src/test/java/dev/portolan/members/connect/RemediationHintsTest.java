@@ -2,6 +2,8 @@ package dev.portolan.members.connect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.model.resource.MessageText;
+
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -21,5 +23,22 @@ class RemediationHintsTest {
         assertThat(RemediationHints.withHint(code, message))
                 .startsWith(message)
                 .endsWith(expectedSuffix);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    User "x" cannot list resource "resourcequotas" in API group ""                  | watch, create, patch and delete on resourcequotas;
+                    User "x" cannot list resource "roles" in API group "rbac.authorization.k8s.io"  | , and the verb escalate on roles;
+                    clusterroles.rbac.authorization.k8s.io "a" is forbidden: RBAC permissions RULES | needs the verb escalate on clusterroles;
+                    rolebindings.rbac.authorization.k8s.io "a" is forbidden: RBAC permissions RULES | needs the verb bind on roles and clusterroles;
+                    """)
+    void namesTheNeededVerbsWithinTheLengthOfAnEvent(String message, String verbs) {
+        String hinted =
+                RemediationHints.withHint(403, message.replace("RULES", "{rule}\n".repeat(500)));
+
+        assertThat(MessageText.abbreviate(hinted)).contains(verbs, "--operators");
     }
 }

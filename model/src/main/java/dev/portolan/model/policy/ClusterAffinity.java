@@ -3,6 +3,8 @@ package dev.portolan.model.policy;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,12 +17,14 @@ import java.util.Optional;
  * @param fieldSelector a selector over the fields {@code provider}, {@code region} and {@code zone}
  * @param celExpressions CEL conditions that must all be true
  */
+@RecordBuilder
 public record ClusterAffinity(
         List<ClusterName> clusterNames,
         List<ClusterName> exclude,
         Optional<LabelSelector> labelSelector,
         Optional<LabelSelector> fieldSelector,
-        List<ClusterExpression> celExpressions) {
+        List<ClusterExpression> celExpressions)
+        implements ClusterAffinityBuilder.With {
     public static final ClusterAffinity ANY =
             new ClusterAffinity(List.of(), List.of(), Optional.empty(), Optional.empty());
 

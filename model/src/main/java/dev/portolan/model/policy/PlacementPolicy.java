@@ -175,7 +175,10 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
         PolicyLimits.checkSize(document);
         PlacementPolicy policy =
                 new PlacementPolicy(
-                        document.namespace(), document.name(), document.read(Spec.class, "spec"));
+                        document.namespace(),
+                        document.name(),
+                        document.read(Spec.class, "spec")
+                                .withResourceSelectors(ResourceSelector.readAll(document)));
         policy.checkAntiAffinityNamespaces();
         OverrideRule.checkTogether(policy.spec().overrides(), policy.spec().replicas().mode());
         var _ = PropagationRule.read(document);

@@ -1,43 +1,157 @@
 package dev.portolan.model.policy;
 
-import com.fasterxml.jackson.annotation.JsonSetter;
-import com.fasterxml.jackson.annotation.Nulls;
+import com.google.common.collect.ImmutableListMultimap;
 
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.SizeLimit;
+
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * A selector of the objects to which a placement policy applies.
  *
  * @param apiVersion the objects' {@code apiVersion}; for a custom kind, any version of the group
  *     matches
+ * @param kind empty, like {@code apiVersion}, for a whole namespace or release
  * @param name the name of a single object; empty for all objects that match the other fields
+ * @param namespace the namespace of the objects, or of the release
+ * @param helmRelease the name of the Helm release to which the objects belong
  */
+@RecordBuilder
 public record ResourceSelector(
-        @JsonSetter(nulls = Nulls.SET) String apiVersion,
-        @JsonSetter(nulls = Nulls.SET) String kind,
+        String apiVersion,
+        String kind,
         Optional<String> name,
-        Optional<LabelSelector> labelSelector) {
+        Optional<LabelSelector> labelSelector,
+        Optional<Namespace> namespace,
+        Optional<String> helmRelease)
+        implements ResourceSelectorBuilder.With {
+    private static final String FIELD = "spec.resourceSelectors";
+    private static final int MAX_WITHOUT_KIND = 32;
+
+    /** The kinds that the role {@code edit} may write and every member accepts, by apiVersion. */
+    private static final ImmutableListMultimap<String, String> APPLICATION_KINDS =
+            ImmutableListMultimap.<String, String>builder()
+                    .putAll("apps/v1", "Deployment", "StatefulSet", "DaemonSet", "ReplicaSet")
+                    .putAll("batch/v1", "Job", "CronJob")
+                    .putAll("v1", "Pod", "Service", "ConfigMap", "Secret", "ServiceAccount")
+                    .putAll("networking.k8s.io/v1", "Ingress", "NetworkPolicy")
+                    .put("policy/v1", "PodDisruptionBudget")
+                    .put("autoscaling/v2", "HorizontalPodAutoscaler")
+                    .build();
+
     public ResourceSelector {
-        if (apiVersion == null || kind == null) {
+        namespace = namespace.filter(given -> !given.isNone());
+        if (apiVersion.isEmpty() != kind.isEmpty()
+                || (kind.isEmpty() && namespace.isEmpty() && helmRelease.isEmpty())) {
             throw new IllegalArgumentException(
-                    "a resource selector needs apiVersion and kind, such as apps/v1 and"
-                            + " Deployment");
+                    "a resource selector needs apiVersion and kind, such as apps/v1 and Deployment,"
+                            + " or else a namespace or a helmRelease");
         }
     }
 
+    /** Creates a selector of one kind, in all namespaces of its policy. */
+    public ResourceSelector(
+            String apiVersion,
+            String kind,
+            Optional<String> name,
+            Optional<LabelSelector> labelSelector) {
+        this(apiVersion, kind, name, labelSelector, Optional.empty(), Optional.empty());
+    }
+
+    /**
+     * Reads the selectors of a placement policy as they take effect. Those of a namespaced policy
+     * all have a kind, so that its author's permissions can be checked kind by kind.
+     *
+     * @throws DocumentException if a selector is invalid
+     */
+    public static List<ResourceSelector> readAll(Document policy) {
+        List<ResourceSelector> written =
+                policy.items("spec", "resourceSelectors").stream()
+                        .map(entry -> Json.read(entry, ResourceSelector.class))
+                        .toList();
+        SizeLimit.require(
+                FIELD,
+                written.stream().filter(selector -> !selector.hasKind()).count(),
+                MAX_WITHOUT_KIND,
+                "entries without a kind");
+        return written.stream()
+                .flatMap(selector -> selector.inPolicyOf(policy.namespace()))
+                .toList();
+    }
+
+    private Stream<ResourceSelector> inPolicyOf(Namespace own) {
+        if (own.isNone()) {
+            if (helmRelease.isPresent() && namespace.isEmpty()) {
+                throw new DocumentException(
+                        FIELD, "helmRelease needs the release's namespace beside it");
+            }
+            return Stream.of(this);
+        }
+        if (!namespace.orElse(own).equals(own)) {
+            throw new DocumentException(
+                    FIELD,
+                    "a PlacementPolicy selects only in its own namespace, "
+                            + own
+                            + "; use a ClusterPlacementPolicy for other namespaces");
+        }
+        return (helmRelease.isPresent() ? withNamespace(Optional.of(own)) : this).byKind();
+    }
+
+    public boolean hasKind() {
+        return !kind.isEmpty();
+    }
+
+    /** Returns this selector if it has a kind, or else one for each standard application kind. */
+    public Stream<ResourceSelector> byKind() {
+        return hasKind()
+                ? Stream.of(this)
+                : APPLICATION_KINDS.entries().stream()
+                        .map(entry ->
+                                with().apiVersion(entry.getKey()).kind(entry.getValue()).build());
+    }
+
     public boolean matches(Document object) {
-        return kind.equals(object.kind())
-                && matchesVersion(object.apiVersion())
+        return (hasKind()
+                        ? kind.equals(object.kind()) && matchesVersion(object.apiVersion())
+                        : impliesKindOf(object))
+                && matchesScope(object)
                 && name.map(object.name()::equals).orElse(true)
                 && labelSelector
                         .map(selector -> selector.matches(labelsNamedBy(selector, object)))
                         .orElse(true);
+    }
+
+    /**
+     * A claim follows its workload, since a copy elsewhere would be an empty volume. The control
+     * cluster serves DNSEndpoints itself. A namespace's roles and bindings admit its team to the
+     * control cluster, and must not admit it to the members as a side effect.
+     */
+    private boolean impliesKindOf(Document object) {
+        String group = ResourceType.groupOf(object.apiVersion());
+        return !(group.isEmpty() && object.kind().equals("PersistentVolumeClaim"))
+                && !group.equals(ResourceType.DNS_ENDPOINTS.group())
+                && (helmRelease.isPresent() || !group.equals(ResourceType.ROLES.group()));
+    }
+
+    private boolean matchesScope(Document object) {
+        if (namespace.isEmpty()) {
+            return helmRelease.isEmpty();
+        }
+        return helmRelease.isPresent()
+                ? HelmMetadata.belongsTo(object, helmRelease.get(), namespace.get())
+                : namespace.get().equals(object.namespace());
     }
 
     /**

@@ -67,7 +67,7 @@ public record ControlSettings(
                     Optional.of(rule.onDelete()).filter(OnDelete.Keep::equals),
                     rule.drift(),
                     false,
-                    rule.suspend() ? selectorsOf(policy.content()) : List.of());
+                    rule.suspend() ? ResourceSelector.readAll(policy.content()) : List.of());
         } catch (DocumentException e) {
             // The policy may ask for anything, so the choice that changes nothing applies.
             LOG.warn(
@@ -77,10 +77,6 @@ public record ControlSettings(
             return new ControlSettings(
                     true, Optional.of(OnDelete.Keep), DriftRule.CORRECT, false, List.of());
         }
-    }
-
-    private static List<ResourceSelector> selectorsOf(Document policy) {
-        return List.of(policy.read(ResourceSelector[].class, "spec", "resourceSelectors"));
     }
 
     /** Returns the settings that still apply after their object is deleted. */

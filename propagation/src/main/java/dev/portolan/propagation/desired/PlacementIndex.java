@@ -7,6 +7,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.collection.PersistentIndex;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.policy.HelmMetadata;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.ResourceKey;
@@ -62,6 +63,7 @@ final class PlacementIndex {
     private record TemplateTraits(
             String apiVersion,
             Map<String, String> labels,
+            Optional<HelmMetadata.ReleaseRef> release,
             ControlSettings settings,
             boolean isReservation) {}
 
@@ -198,6 +200,7 @@ final class PlacementIndex {
         return new TemplateTraits(
                 content.apiVersion(),
                 content.labels(),
+                HelmMetadata.releaseOf(content),
                 ControlSettings.of(template),
                 ReservationAnnotation.expiry(content).isPresent());
     }

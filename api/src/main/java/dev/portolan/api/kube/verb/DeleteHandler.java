@@ -33,7 +33,7 @@ import java.util.Set;
  */
 final class DeleteHandler {
     private static final Set<String> PROTECTED_NAMESPACES =
-            Set.of("default", "kube-system", Namespace.SYSTEM.name());
+            Set.of("default", "kube-system", "kube-public", Namespace.SYSTEM.name());
 
     private final OptimisticStore store;
     private final NamespaceDeleter namespaceDeleter;

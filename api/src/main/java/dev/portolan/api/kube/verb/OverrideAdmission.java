@@ -101,7 +101,9 @@ final class OverrideAdmission {
         for (OverrideRule rule : policy.spec().overrides()) {
             for (ResourceSelector selector :
                     rule.resourceSelectors().isEmpty()
-                            ? policy.spec().resourceSelectors()
+                            ? policy.spec().resourceSelectors().stream()
+                                    .flatMap(ResourceSelector::byKind)
+                                    .toList()
                             : rule.resourceSelectors()) {
                 dynamic.kinds()
                         .byKind(selector.apiVersion(), selector.kind())

@@ -96,6 +96,11 @@ public final class CrdColumnFunctions {
                         selector -> {
                             String name = selector.path("name").asText();
                             String kind = selector.path("kind").asText();
+                            if (kind.isEmpty()) {
+                                return selector.has("helmRelease")
+                                        ? "release/" + selector.path("helmRelease").asText()
+                                        : selector.path("namespace").asText() + "/*";
+                            }
                             return name.isEmpty() ? kind : kind + "/" + name;
                         }));
     }

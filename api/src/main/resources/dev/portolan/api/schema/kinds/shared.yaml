@@ -141,6 +141,17 @@ dev.portolan.ResourceSelector:
     labelSelector:
       description: A selector over the labels of the objects.
       $ref: dev.portolan.LabelSelector
+dev.portolan.PlacementSelector:
+  type: object
+  properties:
+    apiVersion: {type: string, description: "The API group and version, such as apps/v1. Required with kind."}
+    kind: {type: string, description: "The kind, such as Deployment. Without it, a PlacementPolicy selects the standard application kinds. A ClusterPlacementPolicy selects all kinds except claims and DNSEndpoints, and roles and bindings only as part of a release."}
+    name: {type: string, description: The name of a single object. Omit it to select all objects that match the other fields.}
+    labelSelector:
+      description: A selector over the labels of the objects.
+      $ref: dev.portolan.LabelSelector
+    namespace: {type: string, minLength: 1, maxLength: 63, description: "The namespace of the objects, or of the release. A PlacementPolicy can name only its own."}
+    helmRelease: {type: string, minLength: 1, maxLength: 53, description: "The name of a Helm release, whose objects and hooks are selected. A ClusterPlacementPolicy needs namespace too, and also selects the release's cluster-scoped objects and those in system namespaces."}
 dev.portolan.MetadataOverride:
   type: object
   properties:
@@ -229,8 +240,8 @@ dev.portolan.PlacementPolicySpec:
   properties:
     resourceSelectors:
       type: array
-      description: The objects to which the policy applies. At least one entry is required.
-      items: {$ref: dev.portolan.ResourceSelector}
+      description: The objects to which the policy applies. At least one entry is required. An entry names a kind, a namespace or a Helm release, and an object must match all its fields.
+      items: {$ref: dev.portolan.PlacementSelector}
     overrides:
       type: array
       description: Changes to the copies in some members. The rules apply in list order, so a later rule wins.

@@ -7,6 +7,7 @@ import com.google.common.collect.SetMultimap;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -14,6 +15,7 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.SizeLimit;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.JobOutcome;
+import dev.portolan.model.workload.ReleaseDefinitions;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.model.workload.WorkloadGang;
 import dev.portolan.scheduler.loop.policy.WorkloadAffinityIndex;
@@ -162,7 +164,7 @@ public final class WorkloadCache {
      * @throws DocumentException if the template is invalid or exceeds a limit
      */
     public Workload load(ResourceKey placement, StoredObject template) {
-        Workload workload = interner.compact(cache.workloadReader().read(template.content()));
+        Workload workload = interner.compact(read(template.content()));
         if (workload.gang().isPresent()
                 && !get(placement)
                         .flatMap(GangScheduling::keyOf)
@@ -180,6 +182,15 @@ public final class WorkloadCache {
             changes.invalidatePlacement(placement);
         }
         return workload;
+    }
+
+    private Workload read(Document template) {
+        Workload workload = cache.workloadReader().read(template);
+        List<ResourceKey> definitions =
+                ReleaseDefinitions.following(
+                        template,
+                        () -> cache.list(ResourceType.CUSTOM_RESOURCE_DEFINITIONS, Namespace.NONE));
+        return definitions.isEmpty() ? workload : workload.withDependencies(definitions);
     }
 
     /** Loads a placement's template, and evicts the cached workload if parsing fails. */

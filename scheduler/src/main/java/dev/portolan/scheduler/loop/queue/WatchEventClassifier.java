@@ -119,7 +119,7 @@ public final class WatchEventClassifier {
         if (type.equals(ResourceType.SERVICES) || type.equals(ResourceType.VOLUME_CLAIMS)) {
             return differs(event, "spec") || differs(event, "metadata", "labels")
                     ? Scope.DEPENDENTS
-                    : Scope.NOTHING;
+                    : differs(event, "metadata", "annotations") ? Scope.OBJECT : Scope.NOTHING;
         }
         if (type.equals(ResourceType.SERVICE_ACCOUNTS)
                 && (differs(event, "secrets")
@@ -204,6 +204,7 @@ public final class WatchEventClassifier {
                 || differs(event, "apiVersion")
                 || differs(event, "metadata", "labels")
                 || differs(event, "metadata", "annotations")
+                || differs(event, "rules")
                 || differs(event, "metadata", "deletionTimestamp")
                 || JobOutcome.isFinished(event.object())
                 || event.previous()

@@ -39,6 +39,7 @@ public final class UnselectedObjectReporter {
 
     public void add(ResourceKey placement, StoredObject template, Instant now) {
         if (PlaceableObjects.shouldWarnIfUnselected(template.key())
+                && !PlaceableObjects.isDefaultRole(template.content())
                 && !warned.contains(placement)) {
             pending.putIfAbsent(
                     placement, new PendingWarning(template.key(), now.plus(GRACE_PERIOD)));
@@ -77,17 +78,23 @@ public final class UnselectedObjectReporter {
             ResourceKey template = entry.getValue().template();
             if (!propagatedAsDependency.contains(template)) {
                 warned.add(entry.getKey());
-                cache.get(template)
-                        .map(object ->
-                                new SchedulingEffect.RecordEvent(
-                                        object,
-                                        Severity.Warning,
-                                        REASON,
-                                        message(object.content())))
-                        .ifPresent(effects::add);
+                cache.get(template).map(UnselectedObjectReporter::event).ifPresent(effects::add);
             }
         }
         return effects;
+    }
+
+    private static SchedulingEffect event(StoredObject object) {
+        return PlaceableObjects.isUsefulWithoutPolicy(object)
+                ? new SchedulingEffect.RecordEvent(
+                        object,
+                        Severity.Normal,
+                        REASON,
+                        "no policy selects this "
+                                + object.content().kind()
+                                + ", so it applies only in the control cluster")
+                : new SchedulingEffect.RecordEvent(
+                        object, Severity.Warning, REASON, message(object.content()));
     }
 
     public Optional<Instant> nextDeadline() {
@@ -110,10 +117,8 @@ public final class UnselectedObjectReporter {
     }
 
     private static Stream<Placement> possibleUsers(ClusterCache cache, Namespace namespace) {
-        return namespace.isNone()
-                ? cache.placements().values().stream()
-                : cache.keys(ResourceType.PLACEMENTS, namespace).stream()
-                        .flatMap(key -> cache.placement(key).stream());
+        return cache.keys(ResourceType.PLACEMENTS, namespace).stream()
+                .flatMap(key -> cache.placement(key).stream());
     }
 
     private static Stream<ResourceKey> dependencies(Placement placement) {

@@ -6,6 +6,8 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClaimLocations;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementRequest;
+import dev.portolan.model.policy.ClusterAffinity;
+import dev.portolan.model.policy.ClusterGroup;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.policy.VolumeAffinity;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Builds the scheduling algorithm's request for one workload from the loop's caches, and adjusts
@@ -127,17 +130,41 @@ record PlacementRequestFactory(
     }
 
     /**
-     * Duplicates objects without pods to all eligible clusters. Restricts a workload with protected
-     * (replicated) volumes to one cluster, because only one may write them.
+     * Duplicates objects without pods, and {@link PerMemberJobs}, to all eligible clusters.
+     * Restricts a workload with protected (replicated) volumes to one cluster, because only one may
+     * write them.
      */
-    private static PlacementPolicy effectivePolicy(
+    private PlacementPolicy effectivePolicy(
             PlacementPolicy policy, Workload workload, ProtectedVolumeLocator volumes) {
-        if (workload.request().pods() == 0) {
-            return withReplicaRule(policy, ReplicaRule.DUPLICATE);
+        if (workload.request().pods() == 0 || PerMemberJobs.includes(workload.ref(), cache)) {
+            return everywhere(policy);
         }
         return volumes.applicationFor(workload.ref())
                 .map(application -> adjustForProtection(policy, application))
                 .orElse(policy);
+    }
+
+    /** Returns the policy that duplicates to the clusters of all groups at once. */
+    private PlacementPolicy everywhere(PlacementPolicy policy) {
+        PlacementPolicy.Spec spec = policy.spec().withReplicaRule(ReplicaRule.DUPLICATE);
+        List<ClusterGroup> groups = spec.clusterGroups();
+        if (!groups.isEmpty()) {
+            ClusterAffinity allowed = spec.clusterAffinity();
+            Stream<ClusterName> ungrouped =
+                    cache.members().values().stream()
+                            .filter(member ->
+                                    groups.stream()
+                                            .noneMatch(group ->
+                                                    group.clusterAffinity().allows(member)))
+                            .map(MemberCluster::name);
+            spec =
+                    spec.withClusterGroups(List.of())
+                            .withClusterAffinity(
+                                    allowed.withExclude(
+                                            Stream.concat(allowed.exclude().stream(), ungrouped)
+                                                    .toList()));
+        }
+        return new PlacementPolicy(policy.namespace(), policy.name(), spec);
     }
 
     /**

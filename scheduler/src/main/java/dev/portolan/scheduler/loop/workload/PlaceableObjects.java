@@ -1,6 +1,8 @@
 package dev.portolan.scheduler.loop.workload;
 
 import dev.portolan.model.autoscale.Autoscaler;
+import dev.portolan.model.policy.HelmMetadata;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -29,16 +31,9 @@ public final class PlaceableObjects {
     private static final Set<ResourceType> EXCLUDED_TYPES =
             Set.of(ResourceType.NODES, ResourceType.EVENTS, ResourceType.ENDPOINT_SLICES);
 
-    /**
-     * API groups whose objects also take effect in the control cluster. They are useful without a
-     * policy, so they get no warning.
-     */
+    /** API groups whose objects need no policy of their own, so they get no event. */
     private static final Set<String> CONTROL_PLANE_GROUPS =
-            Set.of(
-                    "rbac.authorization.k8s.io",
-                    ResourceType.ADMISSION_GROUP,
-                    "apiextensions.k8s.io",
-                    "apiregistration.k8s.io");
+            Set.of("apiextensions.k8s.io", "apiregistration.k8s.io");
 
     private static final Set<ResourceType> CONTROL_PLANE_TYPES =
             Set.of(ResourceType.NAMESPACES, ResourceType.SERVICE_ACCOUNTS);
@@ -74,6 +69,25 @@ public final class PlaceableObjects {
     private static boolean isHelmRelease(StoredObject object) {
         return object.key().type().equals(ResourceType.SECRETS)
                 && object.content().text("type").equals("helm.sh/release.v1");
+    }
+
+    /** Returns true for the roles and bindings that every cluster creates for itself. */
+    public static boolean isDefaultRole(Document object) {
+        return object.has("metadata", "annotations", "rbac.authorization.kubernetes.io/autoupdate");
+    }
+
+    /**
+     * Returns true for an RBAC or admission object that may be meant for the control cluster alone.
+     * A chart's objects are not, and neither is a webhook behind a Service, which runs in the
+     * members.
+     */
+    public static boolean isUsefulWithoutPolicy(StoredObject object) {
+        String group = object.key().type().group();
+        return (group.equals(ResourceType.ROLES.group())
+                        || group.equals(ResourceType.ADMISSION_GROUP))
+                && HelmMetadata.releaseOf(object.content()).isEmpty()
+                && object.content().items("webhooks").stream()
+                        .noneMatch(webhook -> webhook.path("clientConfig").has("service"));
     }
 
     public static boolean shouldWarnIfUnselected(ResourceKey key) {

@@ -1,0 +1,3 @@
+# ingress, certificates or monitoring
+shape: ingress
+definitions: {enabled: false}
