@@ -52,4 +52,4 @@ differences:
     difference: 'warning only in Kubernetes: .*( is invalid, |\(Projected\): overlapping paths).*'
   - name: Unknown fields
     request: KubeFedConfig (apply|apply again|patch /spec/controllerDuration/clusterMonitorPeriod .*)
-    difference: 'code (500 in Kubernetes, 20[01]|200 in Kubernetes, 422) in Portolan|cause only in Portolan: FieldValueInvalid patch'
+    difference: 'code (500 in Kubernetes, 400|200 in Kubernetes, 422) in Portolan|cause only in Portolan: FieldValueInvalid patch'

@@ -5,7 +5,6 @@ metadata: {name: "portolan:pools.operator.example.com", labels: {portolan.dev/ag
 rules:
   - {apiGroups: [operator.example.com], resources: [pools], verbs: [get, list, watch, create, patch, delete]}
   - {apiGroups: [apiextensions.k8s.io], resources: [customresourcedefinitions], resourceNames: [pools.operator.example.com], verbs: [create, patch]}
-  - {apiGroups: [""], resources: [services/proxy], verbs: [create]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
