@@ -27,6 +27,9 @@ public interface MemberPort {
                     ResourceType.RETAINED_COPIES,
                     ResourceType.VOLUME_DRILLS);
 
+    /** Returns false while every request to the member would fail at once, as after a start. */
+    boolean isConnected(ClusterName member);
+
     Optional<Document> get(ClusterName member, ResourceKey key);
 
     /**

@@ -54,6 +54,11 @@ final class MemberSessions implements MemberPort {
     }
 
     @Override
+    public boolean isConnected(ClusterName member) {
+        return verified(member).isPresent();
+    }
+
+    @Override
     public Optional<Document> get(ClusterName member, ResourceKey key) {
         return verifiedConnection(member).get(key);
     }

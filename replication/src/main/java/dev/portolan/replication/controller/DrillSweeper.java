@@ -87,6 +87,9 @@ final class DrillSweeper implements Reconciler<ResourceKey> {
             activeUntil.remove(member);
             return ReconcileResult.DONE;
         }
+        if (!members.isConnected(member)) {
+            return ReconcileResult.after(options.statusInterval());
+        }
         MemberCluster cluster = MemberCluster.read(stored.get().content());
         List<Document> drills =
                 cluster.lacksApi(VolumeDrill.API)

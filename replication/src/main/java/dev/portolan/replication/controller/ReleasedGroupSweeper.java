@@ -69,6 +69,7 @@ final class ReleasedGroupSweeper implements Reconciler<ResourceKey> {
             return ReconcileResult.DONE;
         }
         if (member.get().hasBeenReadyFor(readyFor, ports.clock().instant())
+                && members.isConnected(member.get().name())
                 && members.mayHave(
                         member.get().name(), ResourceType.VOLUME_GROUPS, this::isReleased)) {
             sweep(member.get().name());

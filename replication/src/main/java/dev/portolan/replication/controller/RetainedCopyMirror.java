@@ -97,7 +97,9 @@ final class RetainedCopyMirror implements Reconciler<ResourceKey> {
         Optional<MemberCluster> member = ports.member(key);
         if (member.isEmpty() || member.get().lacksApi(RetainedCopy.API)) {
             known.forEach(this::forget);
-        } else if (member.get().isReady() && !isAtRest(member.get().name(), known)) {
+        } else if (member.get().isReady()
+                && members.isConnected(member.get().name())
+                && !isAtRest(member.get().name(), known)) {
             mirror(member.get().name(), known);
         }
         return member.isEmpty() ? ReconcileResult.DONE : ReconcileResult.after(interval);

@@ -294,4 +294,9 @@ final class DrillTestbed implements MemberPort, AutoCloseable {
     public ResourceStore.Subscription subscribe(Consumer<ResourceKey> listener) {
         return () -> {};
     }
+
+    @Override
+    public boolean isConnected(ClusterName member) {
+        return true;
+    }
 }

@@ -87,6 +87,14 @@ final class RetainedCopyMirrorTest {
         assertThat(mirror()).isEmpty();
     }
 
+    @Test
+    void noSweepAsksAMemberThatIsNotConnected() {
+        fra.setReachable(false);
+        driver.advance(Duration.ofMinutes(10));
+        assertThat(fra.reads()).hasValue(0);
+        assertThat(mirror()).isPresent();
+    }
+
     private Optional<Document> mirror() {
         return store.get(COPY.key(), ReadConsistency.LOCAL).map(StoredObject::content);
     }

@@ -20,6 +20,11 @@ import java.util.function.Consumer;
 public record FakeVolumeMemberPort(Map<ClusterName, FakeVolumeMember> members)
         implements MemberPort {
     @Override
+    public boolean isConnected(ClusterName member) {
+        return members.containsKey(member) && members.get(member).isReachable();
+    }
+
+    @Override
     public Optional<Document> get(ClusterName member, ResourceKey key) {
         if (requireReachable(member).isHanging()) {
             try {
@@ -39,7 +44,8 @@ public record FakeVolumeMemberPort(Map<ClusterName, FakeVolumeMember> members)
             ResourceType type,
             Namespace namespace,
             Map<String, String> labels) {
-        requireReachable(member).reads().incrementAndGet();
+        Optional.ofNullable(members.get(member))
+                .ifPresent(found -> found.reads().incrementAndGet());
         return requireReachable(member).documents(type);
     }
 
