@@ -24,11 +24,45 @@ import java.util.Optional;
 final class DrainWaiter {
     private static final ConditionPoller POLLER = new ConditionPoller(Duration.ofMillis(500));
 
+    private static final int MAX_POLLS_BETWEEN_LISTS = 32;
+
     private final String cluster;
     private final int timeoutSeconds;
 
     /** The placements that the last poll found on the cluster. */
     private List<Placement> remaining = List.of();
+
+    /** The polls since the number of remaining placements last changed. */
+    private int idlePolls;
+
+    /** The requests of a poll. */
+    interface Source {
+        List<Placement> list();
+
+        Optional<Placement> refresh(Placement placement);
+
+        DecisionDetails dryRun(Placement placement) throws InterruptedException;
+    }
+
+    private record ControlSource(ControlClient control, GrpcCaller grpc) implements Source {
+        @Override
+        public List<Placement> list() {
+            return control.list(ResourceType.PLACEMENTS, Namespace.NONE).stream()
+                    .map(Placement::read)
+                    .toList();
+        }
+
+        @Override
+        public Optional<Placement> refresh(Placement placement) {
+            return control.find(ResourceType.PLACEMENTS, placement.namespace(), placement.name())
+                    .map(Placement::read);
+        }
+
+        @Override
+        public DecisionDetails dryRun(Placement placement) throws InterruptedException {
+            return DecisionDetails.dryRun(grpc, placement);
+        }
+    }
 
     DrainWaiter(String cluster, int timeoutSeconds) {
         this.cluster = cluster;
@@ -42,7 +76,9 @@ final class DrainWaiter {
     ExitCode await(ControlClient control, GrpcCaller grpc, PrintWriter out)
             throws InterruptedException {
         Optional<String> end =
-                POLLER.await(Duration.ofSeconds(timeoutSeconds), () -> poll(control, grpc, out));
+                POLLER.await(
+                        Duration.ofSeconds(timeoutSeconds),
+                        () -> poll(new ControlSource(control, grpc), out));
         out.println(end.orElseGet(this::timeoutMessage));
         out.flush();
         return end.isEmpty()
@@ -61,20 +97,30 @@ final class DrainWaiter {
                 .toList();
     }
 
-    /** Returns the final message, or empty while workloads can still move. */
-    private Optional<String> poll(ControlClient control, GrpcCaller grpc, PrintWriter out)
-            throws InterruptedException {
+    /**
+     * Returns the final message, or empty while workloads can still move. One remaining placement
+     * proves that the drain goes on, so the others are listed ever less often while it stays.
+     */
+    Optional<String> poll(Source source, PrintWriter out) throws InterruptedException {
+        idlePolls++;
+        boolean isListDue =
+                Integer.bitCount(idlePolls) == 1 || idlePolls % MAX_POLLS_BETWEEN_LISTS == 0;
+        if (!isListDue
+                && source.refresh(remaining.getFirst()).filter(this::usesCluster).isPresent()) {
+            return Optional.empty();
+        }
         int previousCount = remaining.size();
-        remaining = remainingPlacements(control);
+        remaining = remainingPlacements(source);
         if (remaining.isEmpty()) {
             return Optional.of(cluster + " is empty");
         }
         if (remaining.size() != previousCount) {
+            idlePolls = 0;
             out.println("  placements remaining on " + cluster + ": " + remaining.size());
             out.flush();
             return Optional.empty();
         }
-        List<List<String>> blocked = blockedRows(grpc);
+        List<List<String>> blocked = blockedRows(source);
         return blocked.size() == remaining.size()
                 ? Optional.of("these workloads cannot leave " + cluster + ":\n" + table(blocked))
                 : Optional.empty();
@@ -95,15 +141,19 @@ final class DrainWaiter {
                 : "assigned elsewhere, but " + cluster + " has not reported that its pods are gone";
     }
 
-    /** Returns a row for each placement that a new decision would leave on the cluster. */
-    private List<List<String>> blockedRows(GrpcCaller grpc) throws InterruptedException {
+    /**
+     * Returns a row for each placement that a new decision would leave on the cluster, up to the
+     * first that can move.
+     */
+    private List<List<String>> blockedRows(Source source) throws InterruptedException {
         List<List<String>> rows = new ArrayList<>();
         for (Placement placement : remaining) {
-            DecisionDetails decision = DecisionDetails.dryRun(grpc, placement);
+            DecisionDetails decision = source.dryRun(placement);
             if (decision.clusters().stream()
-                    .anyMatch(share -> share.cluster().value().equals(cluster))) {
-                rows.add(row(placement, blockingReason(decision)));
+                    .noneMatch(share -> share.cluster().value().equals(cluster))) {
+                break;
             }
+            rows.add(row(placement, blockingReason(decision)));
         }
         return rows;
     }
@@ -122,9 +172,8 @@ final class DrainWaiter {
     }
 
     /** Returns the placements that are assigned to the cluster or still run there. */
-    private List<Placement> remainingPlacements(ControlClient control) {
-        return control.list(ResourceType.PLACEMENTS, Namespace.NONE).stream()
-                .map(Placement::read)
+    private List<Placement> remainingPlacements(Source source) {
+        return source.list().stream()
                 .filter(placement -> placement.spec().request().pods() > 0)
                 .filter(this::usesCluster)
                 .toList();
