@@ -1,11 +1,14 @@
 package dev.portolan.cli.join;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.members.connect.ApiCatalog;
 import dev.portolan.members.connect.MemberApi;
 import dev.portolan.members.pull.JoinToken;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -17,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -148,11 +152,45 @@ record MemberCleanup(ClusterClient cluster, String federationUid, Consumer<Strin
                 cluster.connection().list(ResourceType.VOLUME_CLAIMS, key.namespace(), Map.of())) {
             if (claim.items("metadata", "ownerReferences").stream()
                     .anyMatch(owner -> owner.path("uid").asText().equals(object.uid()))) {
+                List<JsonNode> kept = lastingOwners(claim, owner -> find(owner, claim.namespace()));
                 cluster.patch(
                         ClusterClient.keyOf(claim),
-                        patch -> patch.withObject("/metadata").putNull("ownerReferences"));
+                        patch ->
+                                patch.withObject("/metadata")
+                                        .putArray("ownerReferences")
+                                        .addAll(kept));
             }
         }
+    }
+
+    /**
+     * Returns the owners that certainly outlast the cleanup. A reference to any other, such as the
+     * StatefulSet's pod, could take the claim with it.
+     */
+    static List<JsonNode> lastingOwners(
+            Document claim, Function<JsonNode, Optional<Document>> owners) {
+        return claim.items("metadata", "ownerReferences").stream()
+                .filter(reference ->
+                        owners.apply(reference)
+                                .filter(owner ->
+                                        owner.uid().equals(reference.path("uid").asText())
+                                                && !ObjectFields.isTerminating(owner)
+                                                && !owner.has("metadata", "ownerReferences")
+                                                && !owner.has(
+                                                        "metadata",
+                                                        "labels",
+                                                        ManagedMetadata.FEDERATION))
+                                .isPresent())
+                .toList();
+    }
+
+    private Optional<Document> find(JsonNode owner, Namespace namespace) {
+        return cluster.connection()
+                .findResource(owner.path("apiVersion").asText(), owner.path("kind").asText())
+                .flatMap(resource ->
+                        cluster.get(
+                                new ResourceKey(
+                                        resource.type(), namespace, owner.path("name").asText())));
     }
 
     private boolean isUnused(Document shared) {
