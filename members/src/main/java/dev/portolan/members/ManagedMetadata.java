@@ -6,6 +6,7 @@ import com.google.common.hash.Hashing;
 
 import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -71,6 +72,14 @@ public final class ManagedMetadata {
      */
     public static final String DRAINED = "portolan.dev/drained";
 
+    /** Annotation of a Namespace: the federation that has created it, and may delete it. */
+    public static final String CREATED_BY = "portolan.dev/created-by";
+
+    /**
+     * Annotation under {@code drift.mode: Report}: the fields that the member changed in the apply.
+     */
+    public static final String MUTATED = "portolan.dev/mutated";
+
     /** The server-side apply field manager. */
     public static final String FIELD_MANAGER = "portolan";
 
@@ -80,7 +89,8 @@ public final class ManagedMetadata {
 
     /**
      * Returns true for Namespaces and default ServiceAccounts, which Portolan shares with the
-     * member's own users. Portolan adds fields to them but never deletes them.
+     * member's own users. Portolan adds fields to them, and does not delete them as it deletes
+     * copies.
      */
     public static boolean isShared(ResourceKey key) {
         return key.type().equals(ResourceType.NAMESPACES)
@@ -93,6 +103,12 @@ public final class ManagedMetadata {
      */
     public static boolean isImport(Document object) {
         return "import".equals(object.labels().get(DERIVED));
+    }
+
+    /** Returns true if the federation has created a Namespace that is not being deleted. */
+    public static boolean isCreatedBy(Document namespace, FederationUid federation) {
+        return federation.value().equals(namespace.text("metadata", "annotations", CREATED_BY))
+                && !ObjectFields.isTerminating(namespace);
     }
 
     /** Returns true if the object has the label of the given federation. */
@@ -168,7 +184,7 @@ public final class ManagedMetadata {
     /** Adds the removal of all this metadata to a JSON merge patch, which releases the object. */
     public static void putRemoval(ObjectNode patch) {
         patch.withObject("/metadata/labels").putNull(FEDERATION);
-        List.of(CONTENT_DIGEST, REVISION, SHARE, TERM, KEEP_FOR, OVERRIDES)
+        List.of(CONTENT_DIGEST, REVISION, SHARE, TERM, KEEP_FOR, OVERRIDES, MUTATED)
                 .forEach(patch.withObject("/metadata/annotations")::putNull);
     }
 

@@ -3,6 +3,7 @@ package dev.portolan.cli.join;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.members.connect.NamespaceInspector;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -49,6 +50,7 @@ final class PermissionCheck {
      */
     static List<Permission> missing(ClusterClient cluster, boolean asControlCluster) {
         return MemberManifests.access().stream()
+                .filter(role -> !role.name().equals(NamespaceInspector.ROLE))
                 .flatMap(role ->
                         role.items("rules").stream()
                                 .flatMap(rule -> permissions(rule, role.namespace())))

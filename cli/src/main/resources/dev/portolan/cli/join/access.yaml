@@ -14,7 +14,7 @@ rules:
   - {apiGroups: [storage.k8s.io], resources: [storageclasses, csistoragecapacities], verbs: [get, list, watch]}
   - {apiGroups: [apiextensions.k8s.io], resources: [customresourcedefinitions], verbs: [get, list, watch]}
   # Propagation
-  - {apiGroups: [""], resources: [namespaces], verbs: [get, list, watch, create, patch]}
+  - {apiGroups: [""], resources: [namespaces], verbs: [get, list, watch, create, patch, delete]}
   - apiGroups: [""]
     resources: [pods, configmaps, secrets, services, serviceaccounts, persistentvolumeclaims, persistentvolumes]
     verbs: [get, list, watch, create, patch, delete]
@@ -59,6 +59,19 @@ metadata: {name: "portolan:member-extensions"}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "portolan:member-extensions"}
 subjects: [{kind: ServiceAccount, name: portolan, namespace: portolan-system}]
 ---
+# The identity as which the control cluster checks that a deleted namespace is empty. It has no token. Without this role, namespaces stay.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: "portolan:namespace-inspector"}
+rules:
+  - {apiGroups: ["*"], resources: ["*"], verbs: [list]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: {name: "portolan:namespace-inspector"}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "portolan:namespace-inspector"}
+subjects: [{kind: ServiceAccount, name: namespace-inspector, namespace: portolan-system}]
+---
 # For kubectl top and autoscalers in a member without metrics-server. It opens the kubelets' whole API, so delete it if you do not need it.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -74,6 +87,7 @@ metadata: {name: portolan, namespace: portolan-system}
 rules:
   - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, list, watch]}
   - {apiGroups: [""], resources: [serviceaccounts/token], resourceNames: [portolan], verbs: [create]}
+  - {apiGroups: [""], resources: [serviceaccounts], resourceNames: [namespace-inspector], verbs: [impersonate]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -25,10 +25,13 @@ import dev.portolan.propagation.runtime.MembersRuntime;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
@@ -144,6 +147,54 @@ class OwnershipIT {
                                                 .contains(
                                                         ".metadata.labels.enforce",
                                                         "portolan.dev/adopt")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "'team': 'a'"})
+    void aDeletedNamespaceGoesOnceItHoldsNothingOfOthers(String labels) {
+        fra.put(
+                ResourceType.NAMESPACES,
+                namespace("").edit(root -> root.withObject("/metadata").put("name", "theirs")));
+        ApiOnlyMember.put(federation, ResourceType.NAMESPACES, namespace(labels));
+        place(ResourceType.CONFIG_MAPS, "v1", "ConfigMap", "'data': {'a': 'b'}");
+        var lease =
+                new ResourceKey(
+                        new ResourceType("coordination.k8s.io", "leases"),
+                        Namespace.of("shop"),
+                        "lock");
+        fra.put(
+                lease.type(),
+                json(
+                        "{'apiVersion': 'coordination.k8s.io/v1', 'kind': 'Lease', 'metadata':"
+                                + " {'namespace': 'shop', 'name': 'lock'}}"));
+
+        delete(ResourceType.PLACEMENTS);
+        delete(ResourceType.CONFIG_MAPS);
+        federation.write(
+                new Write.Delete(
+                        ResourceKey.of(ResourceType.NAMESPACES, "shop"), Optional.empty()));
+
+        await().atMost(AWAIT_TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(memberConditions())
+                                .contains(
+                                        "shop stays, because it holds"
+                                                + " leases.coordination.k8s.io/lock"));
+        fra.store().write(new Write.Delete(lease, Optional.empty()));
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() ->
+                        fra.find(ResourceType.NAMESPACES, "", "shop").isEmpty()
+                                && !memberConditions().contains("NamespacesRetained"));
+        assertThat(fra.find(ResourceType.NAMESPACES, "", "theirs")).isPresent();
+    }
+
+    private String memberConditions() {
+        return federation
+                .get(MemberCluster.key(new ClusterName("fra")), ReadConsistency.LOCAL)
+                .orElseThrow()
+                .content()
+                .at("status", "conditions")
+                .toString();
     }
 
     private MembersRuntime startLeader() {

@@ -82,6 +82,13 @@ public final class MemberApi {
         return exchange(path, buildRequest("GET", path, accept, null, null));
     }
 
+    /** Sends a GET request that impersonates a user. */
+    Response getAs(String user, String path, String accept) {
+        return exchange(
+                path,
+                buildRequest("GET", path, accept, null, null).setHeader("Impersonate-User", user));
+    }
+
     /**
      * Sends a request with an optional body.
      *
@@ -105,7 +112,8 @@ public final class MemberApi {
         return response.body();
     }
 
-    private Response exchange(String path, HttpRequest request) {
+    private Response exchange(String path, HttpRequest.Builder builder) {
+        HttpRequest request = builder.build();
         CompletableFuture<HttpResponse<byte[]>> pending;
         try {
             pending = client.getHttpClient().sendAsync(request, byte[].class);
@@ -172,7 +180,7 @@ public final class MemberApi {
                 action + ": " + RemediationHints.withHint(response.code(), response.message()));
     }
 
-    private HttpRequest buildRequest(
+    private HttpRequest.Builder buildRequest(
             String method,
             String path,
             String accept,
@@ -186,7 +194,7 @@ public final class MemberApi {
                         .timeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
         builder.setHeader("Accept", accept);
         String content = body == null ? null : YamlSafeJson.of(body);
-        return builder.method(method, contentType, content).build();
+        return builder.method(method, contentType, content);
     }
 
     private static Document parse(byte @Nullable [] body) {

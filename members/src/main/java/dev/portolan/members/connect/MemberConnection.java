@@ -1,5 +1,6 @@
 package dev.portolan.members.connect;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.cache.CacheBuilder;
 
 import dev.portolan.members.ManagedMetadata;
@@ -192,7 +193,7 @@ public final class MemberConnection implements AutoCloseable {
                         + object.name();
         boolean createsNamespace = resource.namespaced() && !ManagedMetadata.isImport(object);
         if (createsNamespace) {
-            ensureNamespace(object.namespace());
+            ensureNamespace(object);
         }
         // The cache has no managedFields.
         boolean needsFieldManagers =
@@ -220,7 +221,7 @@ public final class MemberConnection implements AutoCloseable {
             }
             if (response.code() == 404 && createsNamespace) {
                 knownNamespaces.remove(object.namespace());
-                ensureNamespace(object.namespace());
+                ensureNamespace(object);
             } else if (response.code() != 409
                     || ServerSideApplyRequests.isFieldConflict(response)) {
                 throw api.refused(action, response);
@@ -361,7 +362,8 @@ public final class MemberConnection implements AutoCloseable {
         throw api.refused(action, response);
     }
 
-    private void ensureNamespace(Namespace namespace) {
+    private void ensureNamespace(Document object) {
+        Namespace namespace = object.namespace();
         if (knownNamespaces.containsKey(namespace)) {
             return;
         }
@@ -371,6 +373,8 @@ public final class MemberConnection implements AutoCloseable {
                 // A member may be registered without a join. An unjoin removes only what has this
                 // label.
                 content.withObject("/metadata/labels").put(MANAGED_BY, INSTALLER);
+            } else {
+                putCreator(content, creatorOf(object));
             }
             MemberApi.Response response =
                     api.send(
@@ -383,6 +387,23 @@ public final class MemberConnection implements AutoCloseable {
             }
         }
         knownNamespaces.put(namespace, true);
+    }
+
+    /**
+     * A derived object has no Namespace in the control cluster whose deletion would end its own.
+     */
+    private static String creatorOf(Document object) {
+        return object.has("metadata", "labels", ManagedMetadata.DERIVED)
+                ? ""
+                : object.text("metadata", "labels", ManagedMetadata.FEDERATION);
+    }
+
+    private static void putCreator(ObjectNode namespace, String federation) {
+        if (!federation.isEmpty()) {
+            namespace
+                    .withObject("/metadata/annotations")
+                    .put(ManagedMetadata.CREATED_BY, federation);
+        }
     }
 
     private Optional<Document> read(String path, String action) {
@@ -414,6 +435,16 @@ public final class MemberConnection implements AutoCloseable {
         return object.edit(root -> {
             root.withObject("/metadata/annotations")
                     .put(ManagedMetadata.TERM, Long.toString(term.value()));
+            if (object.kind().equals("Namespace") && object.apiVersion().equals("v1")) {
+                putCreator(
+                        root,
+                        existing.map(found ->
+                                        found.text(
+                                                "metadata",
+                                                "annotations",
+                                                ManagedMetadata.CREATED_BY))
+                                .orElseGet(() -> creatorOf(object)));
+            }
             root.withObject("/metadata")
                     .put(
                             "resourceVersion",

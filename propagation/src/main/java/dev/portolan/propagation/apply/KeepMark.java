@@ -36,7 +36,7 @@ public final class KeepMark {
 
     private KeepMark() {}
 
-    /** Returns false for the objects that Portolan never deletes. */
+    /** Returns false for the objects that stay without a mark. */
     public static boolean appliesTo(ResourceKey key) {
         return !ManagedMetadata.isShared(key)
                 && !key.type().equals(ResourceType.CUSTOM_RESOURCE_DEFINITIONS);

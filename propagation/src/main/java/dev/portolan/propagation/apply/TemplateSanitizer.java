@@ -75,7 +75,11 @@ public final class TemplateSanitizer {
                 removeAll(
                         metadata,
                         "annotations",
-                        Set.of(ManagedMetadata.KEEP_FOR, ManagedMetadata.SHARE));
+                        Set.of(
+                                ManagedMetadata.KEEP_FOR,
+                                ManagedMetadata.SHARE,
+                                ManagedMetadata.CREATED_BY,
+                                ManagedMetadata.MUTATED));
             }
             DuplicateEntries.resolve(template, root);
             if (apiVersion.startsWith(ResourceType.CLUSTER_ROLES.group() + "/")

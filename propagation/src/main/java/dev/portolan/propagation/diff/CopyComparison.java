@@ -223,7 +223,7 @@ public final class CopyComparison {
         }
         comparedBytes += pair.weight();
         requireWithin(comparedBytes, MAX_COMPARED_BYTES);
-        // Portolan never deletes a shared object, and the member may have it already.
+        // A shared object outlives its Placements, and the member may have it already.
         boolean isHidden =
                 ManagedMetadata.isShared(key)
                         && (pair.before().isEmpty() || pair.after().isEmpty());

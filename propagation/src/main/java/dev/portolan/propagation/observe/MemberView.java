@@ -28,10 +28,12 @@ import java.util.Set;
  * @param agentReport the agent's latest latency and reachability measurements
  * @param observed whether the member's objects have been read since this node became the leader
  * @param managedObjects the member's objects that this federation manages
- * @param localObjects its ServiceExports and ClusterProperties, whoever wrote them
+ * @param localObjects its ServiceExports and ClusterProperties, whoever wrote them, and the
+ *     Namespaces that this federation has created
  * @param derivedObjects the objects that Portolan generates for it; empty until this leader has
  * @param problems the reason for each object whose write failed or is deferred
  * @param findings the writes that the propagation controls prevent
+ * @param retainedNamespaces the reason why each deleted Namespace stays in the member
  * @param planned whether this leader has planned all objects of the member once
  * @param onCordonedNodes the workloads with a pod that a node drain has yet to evict
  * @param truncatedNamespaces the namespaces of which the caches have dropped objects
@@ -53,6 +55,7 @@ public record MemberView(
         Map<ResourceKey, String> problems,
         MemberFacts facts,
         Map<ResourceKey, ControlFinding> findings,
+        Map<String, String> retainedNamespaces,
         boolean planned,
         Set<ResourceKey> onCordonedNodes,
         Set<Namespace> truncatedNamespaces)
@@ -66,6 +69,7 @@ public record MemberView(
         services = PersistentMap.copyOf(services);
         problems = PersistentMap.copyOf(problems);
         findings = PersistentMap.copyOf(findings);
+        retainedNamespaces = PersistentMap.copyOf(retainedNamespaces);
         onCordonedNodes = PersistentSet.copyOf(onCordonedNodes);
         truncatedNamespaces = Set.copyOf(truncatedNamespaces);
     }
@@ -97,6 +101,7 @@ public record MemberView(
                 Map.of(),
                 Map.of(),
                 MemberFacts.NONE,
+                Map.of(),
                 Map.of(),
                 false,
                 Set.of(),

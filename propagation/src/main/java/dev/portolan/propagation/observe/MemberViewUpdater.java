@@ -194,6 +194,11 @@ final class MemberViewUpdater {
                     .flatMap(uid -> Stream.ofNullable(managedByUid.get(uid)))
                     .forEach(outdated::add);
         } else if (type.equals(ResourceType.NAMESPACES)) {
+            localObjects =
+                    localObjects.updated(
+                            key,
+                            after.filter(namespace ->
+                                    ManagedMetadata.isCreatedBy(namespace, federation)));
             namespaces =
                     namespaces.updated(
                             Namespace.of(key.name()),

@@ -34,6 +34,9 @@ final class MemberClusterStatusBuilder {
      */
     private static final int MAX_ADOPTABLE = 5_000;
 
+    private static final String NAMESPACES_RETAINED = "NamespacesRetained";
+    private static final int MAX_LISTED_NAMESPACES = 5;
+
     private MemberClusterStatusBuilder() {}
 
     /** Returns the object with its new status, or empty if the status is unchanged. */
@@ -67,10 +70,29 @@ final class MemberClusterStatusBuilder {
                         () ->
                                 conditions.removeIf(
                                         condition -> condition.type().equals(Placement.SUSPENDED)));
+        if (!view.retainedNamespaces().isEmpty()) {
+            setCondition(conditions, retainedNamespaces(view, now));
+        } else if (view.observed()) {
+            conditions.removeIf(condition -> condition.type().equals(NAMESPACES_RETAINED));
+        }
         MemberCluster.Status after = buildStatus(stored, conditions, view, placedTypes, now);
         return after.equals(member.status())
                 ? Optional.empty()
                 : Optional.of(stored.edit(root -> root.set("status", Json.tree(after))));
+    }
+
+    private static Condition retainedNamespaces(MemberView view, Instant now) {
+        int more = view.retainedNamespaces().size() - MAX_LISTED_NAMESPACES;
+        String listed =
+                view.retainedNamespaces().values().stream()
+                        .limit(MAX_LISTED_NAMESPACES)
+                        .collect(Collectors.joining("; "));
+        return Condition.of(
+                NAMESPACES_RETAINED,
+                true,
+                "NotDeleted",
+                more > 0 ? listed + "; and " + more + " more" : listed,
+                now);
     }
 
     /** Replaces a condition in place, because a new order would count as a change. */

@@ -32,6 +32,7 @@ import dev.portolan.propagation.copies.ApplySummary;
 import dev.portolan.propagation.copies.CopyReconciler;
 import dev.portolan.propagation.copies.DerivedObjectsReconciler;
 import dev.portolan.propagation.copies.ExportReporter;
+import dev.portolan.propagation.copies.NamespaceRemover;
 import dev.portolan.propagation.desired.FederationFeed;
 import dev.portolan.propagation.disruption.BudgetReconciler;
 import dev.portolan.propagation.disruption.BudgetWriter;
@@ -64,6 +65,11 @@ public final class MembersRuntime implements AutoCloseable {
 
     /** The time in which the changes in several members join one status. */
     private static final Duration STATUS_DELAY = Duration.ofMillis(50);
+
+    /**
+     * The time in which the copies of a deleted Namespace usually go, before it is first inspected.
+     */
+    private static final Duration NAMESPACE_DELAY = Duration.ofSeconds(2);
 
     /** Writes to the store that run at once, and so share an fsync. */
     private static final Concurrency STORE_WRITERS = Concurrency.shared(8);
@@ -174,6 +180,7 @@ public final class MembersRuntime implements AutoCloseable {
                                         sessions::verifiedConnection,
                                         writes)),
                 disruptionBudgets(writes),
+                memberNamespaces(writes),
                 ofMembers("member-status", term -> new MemberStatusReporter(contextOf(term))),
                 ofReports("template-status", TemplateStatusReporter::new)
                         .withBatchDelay(STATUS_DELAY),
@@ -195,6 +202,18 @@ public final class MembersRuntime implements AutoCloseable {
                                         BudgetWriter.fenced(
                                                 sessions::verifiedConnection, term, writes)))
                 .withBatchDelay(STATUS_DELAY);
+    }
+
+    private Controller<CopyKey> memberNamespaces(MemberWriteObserver writes) {
+        return ofCopies(
+                        "member-namespaces",
+                        term ->
+                                new NamespaceRemover(
+                                        contextOf(term),
+                                        term,
+                                        sessions::verifiedConnection,
+                                        writes))
+                .withBatchDelay(NAMESPACE_DELAY);
     }
 
     private static Controller<ClusterName> ofMembers(
