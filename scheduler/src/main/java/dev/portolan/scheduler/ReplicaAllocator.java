@@ -62,6 +62,13 @@ final class ReplicaAllocator {
     }
 
     ReplicaAllocation allocate() {
+        ReplicaAllocation shares = allocateShares();
+        return context.request().workload().ref().isStatefulSet()
+                ? new OrdinalAssignment(ranking, shares).assign(allocation)
+                : shares;
+    }
+
+    private ReplicaAllocation allocateShares() {
         if (!demands.hasReplicas()) {
             chooseClustersWithoutReplicas();
         } else if (rule.mode() == ReplicaRule.Mode.Duplicate) {

@@ -15,6 +15,7 @@ import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.fixture.WorkloadFixture;
 import dev.portolan.model.placement.ClaimLocations;
+import dev.portolan.model.placement.OrdinalRange;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.policy.ReplicaRule;
@@ -160,7 +161,11 @@ class VolumeAffinityTest {
 
     @Test
     void aRecreatedStatefulSetResumesAtItsClaimsAndWaitsForALostCluster() {
-        var claims = new ClaimLocations(Map.of(), Map.of(FRA, 1, LON, 2), Set.of());
+        var claims =
+                new ClaimLocations(
+                        Map.of(),
+                        Map.of(FRA, OrdinalRange.of(0, 1), LON, OrdinalRange.of(0, 2)),
+                        Set.of());
         db.withReplicas(3);
         assertThat(SchedulerFixture.shares(decide(db, even, claims)))
                 .isEqualTo(Map.of("fra", 1, "lon", 2));

@@ -35,4 +35,12 @@ public final class WorkloadAdoption {
     public static String id(Namespace namespace, String kind, String name) {
         return namespace.name() + "/" + name + "-" + kind.toLowerCase(Locale.ROOT);
     }
+
+    /**
+     * Returns the key in {@code status.adoptable} of a StatefulSet's first ordinal, unless that is
+     * 0.
+     */
+    public static String firstOrdinalKey(String id) {
+        return id + "/firstOrdinal";
+    }
 }

@@ -11,14 +11,14 @@ import java.util.Set;
  *
  * @param shared the clusters that hold each claim which all replicas mount by name; a claim that
  *     exists nowhere yet is omitted
- * @param replicas by cluster, the number of StatefulSet replicas needed to mount all existing
- *     claims of its {@code volumeClaimTemplates}
+ * @param replicas by cluster, the StatefulSet replicas needed to mount all existing claims of its
+ *     {@code volumeClaimTemplates}
  * @param unlisted clusters that may hold its data, but have too many claims to list them in their
  *     status
  */
 public record ClaimLocations(
         Map<String, Set<ClusterName>> shared,
-        Map<ClusterName, Integer> replicas,
+        Map<ClusterName, OrdinalRange> replicas,
         Set<ClusterName> unlisted) {
     public static final ClaimLocations NONE = new ClaimLocations(Map.of(), Map.of(), Set.of());
 

@@ -1,5 +1,7 @@
 package dev.portolan.model.placement;
 
+import com.google.common.collect.ImmutableSortedMap;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.quantity.ResourceVector;
@@ -65,6 +67,8 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
      * @param madeAt the time of the decision; with {@code turn}, it allows the decision to be
      *     replayed
      * @param turn the number of earlier decisions that were based on the same revision
+     * @param ordinals the first ordinal of a divided StatefulSet in each cluster that has its pods
+     *     or retained volumes; a cluster without an entry has the template's
      */
     public record Spec(
             Target workload,
@@ -75,13 +79,53 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             List<Dependency> dependencies,
             Revision basedOn,
             Instant madeAt,
-            int turn) {
+            int turn,
+            Map<ClusterName, Long> ordinals) {
+        /** Creates a decision that leaves the ordinals to the template. */
+        public Spec(
+                Target workload,
+                String policy,
+                int replicas,
+                ResourceVector request,
+                List<ClusterReplicas> clusters,
+                List<Dependency> dependencies,
+                Revision basedOn,
+                Instant madeAt,
+                int turn) {
+            this(
+                    workload,
+                    policy,
+                    replicas,
+                    request,
+                    clusters,
+                    dependencies,
+                    basedOn,
+                    madeAt,
+                    turn,
+                    Map.of());
+        }
+
         public Spec {
+            ordinals = ImmutableSortedMap.copyOf(ordinals);
             request = request == null ? ResourceVector.ZERO : request;
             clusters = List.copyOf(clusters);
             dependencies = List.copyOf(dependencies);
             basedOn = basedOn == null ? Revision.ZERO : basedOn;
             madeAt = madeAt == null ? Instant.EPOCH : madeAt;
+        }
+
+        /** Returns the ordinals of a StatefulSet's assigned replicas, by cluster. */
+        public Map<ClusterName, OrdinalRange> assignedOrdinals(long templateStart) {
+            Map<ClusterName, OrdinalRange> ranges = new TreeMap<>();
+            clusters.stream()
+                    .filter(share -> share.replicas() > 0)
+                    .forEach(share ->
+                            ranges.put(
+                                    share.cluster(),
+                                    OrdinalRange.of(
+                                            ordinals.getOrDefault(share.cluster(), templateStart),
+                                            share.replicas())));
+            return ranges;
         }
 
         /** Returns the requests of one pod of an assigned or nominated share. */

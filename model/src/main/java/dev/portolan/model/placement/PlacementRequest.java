@@ -71,7 +71,8 @@ public record PlacementRequest(
             // replicas move to a claim that was added later.
             pinned.keySet().removeIf(cluster -> !claims.hasSharedClaimsOn(cluster));
         } else if (pinned.isEmpty() || dividesAmongMoreThan(pinned.size())) {
-            claims.replicas().forEach((cluster, count) -> pinned.merge(cluster, count, Math::max));
+            claims.replicas()
+                    .forEach((cluster, range) -> pinned.merge(cluster, range.size(), Math::max));
         }
         return pinned;
     }

@@ -1,5 +1,6 @@
 package dev.portolan.model.placement;
 
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Revision;
@@ -32,6 +33,7 @@ import java.util.TreeMap;
  * @param reason a one-sentence summary of the decision
  * @param moveCause the reason why the assignment differs from the current one; empty if it does
  *     not, or is the first
+ * @param ordinals see {@link Placement.Spec#ordinals}
  */
 @RecordBuilder
 public record Plan(
@@ -46,9 +48,41 @@ public record Plan(
         List<PlacementVerdict> topVerdicts,
         Map<String, Integer> refusals,
         String reason,
-        String moveCause)
+        String moveCause,
+        Map<ClusterName, Long> ordinals)
         implements PlanBuilder.With {
+    /** Creates a plan that leaves the ordinals to the template. */
+    public Plan(
+            Workload workload,
+            PlacementPolicy policy,
+            Revision basedOn,
+            List<ClusterReplicas> clusters,
+            int unplaced,
+            long violations,
+            boolean capacityLimited,
+            List<PlacementVerdict> verdicts,
+            List<PlacementVerdict> topVerdicts,
+            Map<String, Integer> refusals,
+            String reason,
+            String moveCause) {
+        this(
+                workload,
+                policy,
+                basedOn,
+                clusters,
+                unplaced,
+                violations,
+                capacityLimited,
+                verdicts,
+                topVerdicts,
+                refusals,
+                reason,
+                moveCause,
+                Map.of());
+    }
+
     public Plan {
+        ordinals = Map.copyOf(ordinals);
         reason = MessageText.abbreviate(reason);
         clusters = List.copyOf(clusters);
         verdicts = Collections.unmodifiableList(verdicts);
@@ -80,7 +114,8 @@ public record Plan(
                 topVerdicts.stream().map(verdict -> verdict.heldBack(cause)).toList(),
                 refusals,
                 cause,
-                "");
+                "",
+                ordinals);
     }
 
     /** Returns the cause and the result, for the history and the event. */

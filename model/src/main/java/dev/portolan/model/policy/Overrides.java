@@ -178,6 +178,11 @@ public record Overrides(
                 .anyMatch(path -> mayBeCustom(object) || REPLICAS_PATH.matcher(path).matches());
     }
 
+    /** Returns true if a patch numbers the pods of a StatefulSet. */
+    public boolean setsOrdinals() {
+        return writtenPaths().anyMatch(path -> path.startsWith("/spec/ordinals"));
+    }
+
     /** Returns true if a patch may make the pods mount a PersistentVolumeClaim. */
     public boolean mayAddClaims() {
         return rules.stream()

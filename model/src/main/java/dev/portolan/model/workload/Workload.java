@@ -22,6 +22,7 @@ import java.util.Set;
  *
  * @param labels the labels of the object, not of its pods
  * @param replicas the desired number of pods
+ * @param firstOrdinal a StatefulSet's {@code spec.ordinals.start}; otherwise 0
  * @param request the resource requests of one pod, including {@code pods: 1}
  * @param nodeConstraints the nodes that its pods may run on
  * @param apis the kinds that a member must serve, such as {@code apps/v1/Deployment}
@@ -39,6 +40,7 @@ public record Workload(
         WorkloadRef ref,
         Map<String, String> labels,
         int replicas,
+        int firstOrdinal,
         ResourceVector request,
         NodeConstraints nodeConstraints,
         Set<String> apis,

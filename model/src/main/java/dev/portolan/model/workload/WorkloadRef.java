@@ -57,4 +57,8 @@ public record WorkloadRef(String apiVersion, String kind, Namespace namespace, S
     public String toString() {
         return kind.toLowerCase(java.util.Locale.ROOT) + "/" + name;
     }
+
+    public boolean isStatefulSet() {
+        return kind.equals("StatefulSet") && apiVersion.equals("apps/v1");
+    }
 }

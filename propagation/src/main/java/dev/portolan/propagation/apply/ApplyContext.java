@@ -5,6 +5,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.policy.DriftRule;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.workload.WorkloadRef;
@@ -45,6 +46,10 @@ public record ApplyContext(
 
     public ClusterName member() {
         return cluster.name();
+    }
+
+    boolean reportsDrift(ResourceKey key) {
+        return controls.drift(key).mode() == DriftRule.Mode.Report;
     }
 
     boolean isPlacedHere(ResourceKey key) {

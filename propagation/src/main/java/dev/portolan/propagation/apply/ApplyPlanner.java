@@ -1,5 +1,7 @@
 package dev.portolan.propagation.apply;
 
+import com.google.common.collect.Sets;
+
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.connect.Placeholders;
@@ -186,8 +188,13 @@ final class ApplyPlanner {
                 context.facts().autoscalers().containsKey(key)
                         ? desired.shares().getOrDefault(context.member(), replicas)
                         : replicas;
+        DesiredObject numbered =
+                live.map(copy ->
+                                WorkloadMoveRule.keepingOrdinals(
+                                        desired, context.member(), manifestReplicas, copy))
+                        .orElse(desired);
         try {
-            applyIfChanged(render(desired, manifestReplicas));
+            applyIfChanged(render(numbered, manifestReplicas));
         } catch (OverrideFailure e) {
             apply =
                     live.flatMap(copy ->
@@ -237,7 +244,8 @@ final class ApplyPlanner {
 
     /**
      * Returns a reason if the manifest has changed or the live object has drifted from it. A new
-     * leader has no drift baseline, so it ignores only the zero values that API servers drop.
+     * leader has no drift baseline, so it ignores only the zero values that API servers drop, and
+     * the {@link MutationMark}.
      */
     private Optional<String> reasonToApply(
             Document body, Document copy, Optional<String> autoscaled) {
@@ -258,7 +266,14 @@ final class ApplyPlanner {
                                                 .formatted(ControlledPlanner.describe(paths))));
         Set<String> drift = DriftDetector.differingPaths(body, copy);
         if (input.driftBaseline().isEmpty() && !drift.isEmpty()) {
-            newDriftBaseline = Optional.of(DriftDetector.droppedZeroPaths(body, copy));
+            newDriftBaseline =
+                    Optional.of(
+                            Set.copyOf(
+                                    Sets.union(
+                                            DriftDetector.droppedZeroPaths(body, copy),
+                                            context.reportsDrift(key)
+                                                    ? MutationMark.of(copy)
+                                                    : Set.of())));
         }
         DriftDetector.removeExcused(
                 drift, key, newDriftBaseline.or(input::driftBaseline).orElse(Set.of()), autoscaled);

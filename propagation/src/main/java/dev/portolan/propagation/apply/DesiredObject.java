@@ -16,6 +16,7 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.volume.GateContainer;
 import dev.portolan.model.workload.JobOutcome;
+import dev.portolan.model.workload.StatefulSetOrdinals;
 import dev.portolan.model.workload.WorkloadInterpreter;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -40,6 +41,7 @@ import java.util.stream.Collectors;
  * @param custom present if the template is a workload of a custom kind
  * @param overrides the rules that change the copies in some members
  * @param pins the versions that a staged rollout gives members in place of template and overrides
+ * @param ordinals the first ordinal of a divided StatefulSet in each member
  */
 @RecordBuilder
 public record DesiredObject(
@@ -50,7 +52,8 @@ public record DesiredObject(
         Map<String, String> substituteClasses,
         Optional<CustomWorkload> custom,
         Overrides overrides,
-        ContentPins pins)
+        ContentPins pins,
+        Map<ClusterName, Long> ordinals)
         implements DesiredObjectBuilder.With {
 
     /**
@@ -73,6 +76,7 @@ public record DesiredObject(
 
     public DesiredObject {
         shares = Map.copyOf(shares);
+        ordinals = Map.copyOf(ordinals);
         substituteClasses = Map.copyOf(substituteClasses);
     }
 
@@ -86,7 +90,8 @@ public record DesiredObject(
                 Map.of(),
                 Optional.empty(),
                 Overrides.NONE,
-                ContentPins.NONE);
+                ContentPins.NONE,
+                Map.of());
     }
 
     DesiredObject withProtection(boolean gated, Map<String, String> classes) {
@@ -120,13 +125,18 @@ public record DesiredObject(
     }
 
     /**
-     * Returns the object with a member's overrides applied to its template, ready to {@link
-     * #render}.
+     * Returns the object with a member's ordinals and then its overrides applied to its template,
+     * ready to {@link #render}.
      *
      * @throws OverrideFailure if a rule fails
      */
     public DesiredObject overriddenFor(MemberCluster member) {
-        return switch (overrides.apply(template.content(), member)) {
+        Long first = ordinals.get(member.name());
+        Document numbered =
+                first == null
+                        ? template.content()
+                        : StatefulSetOrdinals.startingAt(template.content(), first);
+        return switch (overrides.apply(numbered, member)) {
             case OverrideResult.Failed failed -> throw new OverrideFailure(failed);
             case OverrideResult.Applied(Document content) ->
                     withContent(content, new Overrides(overrides.variantFor(member).rules()));

@@ -85,6 +85,7 @@ public record DesiredObjectFactory(
         }
         boolean isWanted = !shares.isEmpty();
         int asked = 0;
+        Map<ClusterName, Long> ordinals = Map.of();
         for (PlacedWorkload user : users) {
             Placement placement = user.placement();
             if (!user.workload().equals(key)) {
@@ -100,6 +101,7 @@ public record DesiredObjectFactory(
             } else if (ReservationAnnotation.expiry(template.content()).isEmpty()) {
                 isWanted = true;
                 asked = Math.max(asked, requestedReplicas(placement));
+                ordinals = placement.spec().ordinals();
                 placement
                         .spec()
                         .clusters()
@@ -108,7 +110,7 @@ public record DesiredObjectFactory(
             }
         }
         return isWanted
-                ? Optional.of(new DesiredObject(template, asked, shares))
+                ? Optional.of(new DesiredObject(template, asked, shares).withOrdinals(ordinals))
                 : Optional.empty();
     }
 

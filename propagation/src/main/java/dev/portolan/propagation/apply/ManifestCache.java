@@ -30,6 +30,7 @@ public final class ManifestCache {
             Map<String, String> storageClasses,
             String gateImage,
             int replicas,
+            Optional<Long> firstOrdinal,
             List<String> overrideNames,
             Optional<MemberVariables> overrideVariables) {}
 
@@ -59,6 +60,7 @@ public final class ManifestCache {
                         member.spec().storageClasses(),
                         desired.isProtected() ? member.spec().volumeGateImage() : "",
                         replicas,
+                        Optional.ofNullable(desired.ordinals().get(member.name())),
                         variant.rules().stream().map(OverrideRule::name).toList(),
                         variant.member());
         Map<Inputs, Rendered> manifests =

@@ -1,6 +1,9 @@
 package dev.portolan.propagation.apply;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.workload.StatefulSetOrdinals;
 
 import java.util.Comparator;
 import java.util.Map;
@@ -56,5 +59,31 @@ public final class WorkloadMoveRule {
                 .filter(other -> !other.equals(member) && !desired.shares().containsKey(other))
                 .min(Comparator.naturalOrder())
                 .filter(_ -> desired.hasSingleWriter());
+    }
+
+    /**
+     * Returns the workload with a first ordinal at which the replicas above the member's share are
+     * pods that its copy already runs.
+     */
+    static DesiredObject keepingOrdinals(
+            DesiredObject desired, ClusterName member, int replicas, Document copy) {
+        int share = desired.shares().getOrDefault(member, 0);
+        if (replicas <= share
+                || !desired.key().type().equals(ResourceType.STATEFUL_SETS)
+                || desired.overrides().setsOrdinals()) {
+            return desired;
+        }
+        long live = StatefulSetOrdinals.start(copy);
+        long assigned =
+                desired.ordinals()
+                        .getOrDefault(
+                                member,
+                                (long) StatefulSetOrdinals.start(desired.template().content()));
+        return desired.withOrdinals(
+                Map.of(
+                        member,
+                        share == 0
+                                ? live
+                                : Math.clamp(live, assigned + share - replicas, assigned)));
     }
 }

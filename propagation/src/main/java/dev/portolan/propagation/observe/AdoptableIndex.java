@@ -1,5 +1,6 @@
 package dev.portolan.propagation.observe;
 
+import com.google.common.collect.TreeMultiset;
 import com.google.common.primitives.Ints;
 
 import dev.portolan.members.FederationUid;
@@ -8,6 +9,7 @@ import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.workload.StatefulSetOrdinals;
 import dev.portolan.propagation.apply.DesiredObject;
 
 import java.util.HashMap;
@@ -24,6 +26,7 @@ final class AdoptableIndex {
     private final WorkloadRules rules;
     private final Map<String, Integer> workloads = new HashMap<>();
     private final Map<String, Long> orphans = new HashMap<>();
+    private final Map<String, TreeMultiset<Integer>> ordinals = new HashMap<>();
     private PersistentMap<String, Integer> replicas = PersistentMap.empty();
 
     AdoptableIndex(FederationUid federation, WorkloadRules rules) {
@@ -31,7 +34,10 @@ final class AdoptableIndex {
         this.federation = federation;
     }
 
-    /** Returns the replica count by {@link WorkloadAdoption#id}. The result is immutable. */
+    /**
+     * Returns the replica count by {@link WorkloadAdoption#id}, and the entries of {@link
+     * WorkloadAdoption#firstOrdinalKey}. The result is immutable.
+     */
     Map<String, Integer> replicas() {
         return replicas;
     }
@@ -66,6 +72,7 @@ final class AdoptableIndex {
         String id =
                 formerOwner.orElseGet(() ->
                         WorkloadAdoption.id(object.namespace(), object.kind(), object.name()));
+        countOrdinal(id, StatefulSetOrdinals.start(object), sign);
         if (formerOwner.isPresent()) {
             orphans.merge(id, (long) sign * own, Long::sum);
             orphans.remove(id, 0L);
@@ -79,5 +86,17 @@ final class AdoptableIndex {
                                 .or(() ->
                                         Optional.ofNullable(orphans.get(id))
                                                 .map(Ints::saturatedCast)));
+    }
+
+    private void countOrdinal(String id, int ordinal, int sign) {
+        TreeMultiset<Integer> seen = ordinals.computeIfAbsent(id, _ -> TreeMultiset.create());
+        seen.setCount(ordinal, seen.count(ordinal) + sign);
+        if (seen.isEmpty()) {
+            ordinals.remove(id);
+        }
+        replicas =
+                replicas.updated(
+                        WorkloadAdoption.firstOrdinalKey(id),
+                        seen.stream().findFirst().filter(first -> first > 0));
     }
 }

@@ -4,6 +4,7 @@ import com.google.common.primitives.Ints;
 
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.workload.StatefulSetOrdinals;
 
 import java.util.Comparator;
 import java.util.List;
@@ -29,7 +30,7 @@ public record BlockingPod(String name, String uid, boolean isAbandoned) {
         }
         String current = copy.text("status", "currentRevision");
         Predicate<Document> isAbandoned =
-                pod -> partition(copy) == 0 && !revision(pod).equals(current);
+                pod -> StatefulSetOrdinals.partition(copy) == 0 && !revision(pod).equals(current);
         return pods.stream()
                 .filter(pod -> blocks(pod, copy))
                 .map(pod -> new BlockingPod(pod.name(), pod.uid(), isAbandoned.test(pod)))
@@ -47,13 +48,9 @@ public record BlockingPod(String name, String uid, boolean isAbandoned) {
 
     /** The pods below the partition keep their revision. */
     private static boolean isToBeUpdated(Document pod, Document copy) {
-        int first = copy.at("spec", "ordinals", "start").asInt() + partition(copy);
+        int first = StatefulSetOrdinals.start(copy) + StatefulSetOrdinals.partition(copy);
         String ordinal = pod.name().substring(pod.name().lastIndexOf('-') + 1);
         return Optional.ofNullable(Ints.tryParse(ordinal)).filter(n -> n >= first).isPresent();
-    }
-
-    private static int partition(Document copy) {
-        return copy.at("spec", "updateStrategy", "rollingUpdate", "partition").asInt();
     }
 
     private static String revision(Document pod) {

@@ -144,7 +144,7 @@ final class CachedFields {
                     root.withObject("/metadata/annotations"),
                     RolloutHistory.DEPLOYMENT_REVISION);
         }
-        copyFields(object.at("spec"), root.putObject("spec"), "replicas");
+        copyFields(object.at("spec"), root.putObject("spec"), "replicas", "ordinals");
         copyFields(object.at("status"), root.putObject("status"), "phase");
         UsedObjectIndex.retain(type, object, root);
         OrphanedPods.retain(type, object, root);

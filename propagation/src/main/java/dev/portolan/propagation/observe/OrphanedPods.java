@@ -1,6 +1,7 @@
 package dev.portolan.propagation.observe;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.primitives.Ints;
 
 import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.object.ObjectFields;
@@ -37,6 +38,9 @@ final class OrphanedPods {
                 && object.has("metadata", "labels", "statefulset.kubernetes.io/pod-name")) {
             reduced.put(
                     CACHED_FIELD, WorkloadAdoption.id(object.namespace(), "StatefulSet", owner));
+            // The pod counts as a StatefulSet of one replica.
+            reduced.withObject("/spec/ordinals")
+                    .put("start", Ints.tryParse(object.name().substring(suffix + 1)));
         } else if (type.equals(ResourceType.REPLICA_SETS)
                 && object.has("metadata", "labels", "pod-template-hash")
                 && object.at("spec", "replicas").asInt() > 0) {

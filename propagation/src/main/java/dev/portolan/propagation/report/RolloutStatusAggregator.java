@@ -13,6 +13,7 @@ import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.workload.StatefulSetOrdinals;
 import dev.portolan.propagation.observe.WorkloadReport;
 
 import java.util.List;
@@ -70,23 +71,55 @@ final class RolloutStatusAggregator {
         rollout.putReplicas(status);
         status.put("availableReplicas", rollout.sum(WorkloadReport::available));
         putCount(status, "updatedReplicas", rollout.sum(WorkloadReport::updated));
-        int partition =
-                input.template().at("spec", "updateStrategy", "rollingUpdate", "partition").asInt();
+
         boolean onDelete =
                 input.template().text("spec", "updateStrategy", "type").equals("OnDelete");
         boolean isUpdated =
                 onDelete
-                        || rollout.reports.stream()
-                                .allMatch(
-                                        report -> report.updated() >= report.desired() - partition);
+                        || input.copies().values().stream()
+                                .allMatch(RolloutStatusAggregator::isUpdatedToPartition);
         boolean complete =
                 isUpdated && rollout.sum(WorkloadReport::ready) >= rollout.expectedReplicas();
         rollout.withdrawObservedGeneration(status, rollout.isObservedByAllMembers() && isUpdated);
-        // Revision hashes differ between members, so only observedGeneration can show kubectl that
-        // an update is in progress.
+        if (rollout.isObservedByAllMembers() && input.staged().isEmpty()) {
+            putRevisions(List.copyOf(input.placedCopies().values()), status);
+        }
+        // One member's duplicated replicas can satisfy kubectl, so only observedGeneration can show
+        // that an update is in progress.
         if (complete) {
             rollout.advanceObservedGeneration(status);
         }
+    }
+
+    private static boolean isUpdatedToPartition(Document copy) {
+        return copy.at("status", "updatedReplicas").asInt()
+                >= copy.at("spec", "replicas").asInt(1) - StatefulSetOrdinals.partition(copy);
+    }
+
+    /**
+     * Takes the revisions from one copy, because overrides give each member other hashes. They are
+     * equal only once they are equal in every member.
+     */
+    private static void putRevisions(List<Document> copies, ObjectNode status) {
+        List<Document> updating =
+                copies.stream()
+                        .filter(copy ->
+                                !copy.text("status", "currentRevision")
+                                        .equals(copy.text("status", "updateRevision")))
+                        .toList();
+        List<Document> current = updating.isEmpty() ? copies : updating;
+        for (String field : List.of("currentRevision", "updateRevision", "collisionCount")) {
+            current.stream()
+                    .filter(copy -> copy.has("status", field))
+                    .findFirst()
+                    .ifPresent(copy -> status.set(field, copy.at("status", field)));
+        }
+        putCount(
+                status,
+                "currentReplicas",
+                current.stream()
+                        .mapToInt(copy -> copy.at("status", "currentReplicas").asInt())
+                        .sum());
     }
 
     static void aggregateReplicaSet(StatusAggregationInput input, ObjectNode status) {

@@ -78,7 +78,8 @@ public record FullDesiredState(
                                 classes,
                                 desired.custom(),
                                 desired.overrides(),
-                                desired.pins()));
+                                desired.pins(),
+                                Map.of()));
                 for (String claim :
                         desired.template()
                                 .content()

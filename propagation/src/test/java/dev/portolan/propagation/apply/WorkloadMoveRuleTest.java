@@ -7,10 +7,18 @@ import static dev.portolan.members.MemberTestManifests.stored;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.StatefulSetOrdinals;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.Map;
 
@@ -150,5 +158,38 @@ class WorkloadMoveRuleTest {
                         ? ResourceType.STATEFUL_SETS
                         : ResourceType.DEPLOYMENTS;
         return new DesiredObject(stored(type, template, 5), requestedReplicas, shares);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1, 3, 0", "1, 2, 2, 1", "0, 2, 2, 1"})
+    void surplusReplicasKeepTheirOrdinalsAndPartition(
+            int share, int replicas, int start, int partition) {
+        MemberCluster member = MemberClusterFixture.aCluster("fra").build();
+        Document template =
+                Document.empty()
+                        .edit(root ->
+                                root.withObject("/spec/updateStrategy/rollingUpdate")
+                                        .put("partition", 3));
+        var stored =
+                StoredObject.derived(
+                        ResourceKey.of(ResourceType.STATEFUL_SETS, "db"),
+                        new Revision(1),
+                        template);
+        DesiredObject desired =
+                new DesiredObject(stored, 4, Map.of(member.name(), share))
+                        .withOrdinals(Map.of(member.name(), 3L));
+
+        Document copy =
+                WorkloadMoveRule.keepingOrdinals(
+                                desired,
+                                member.name(),
+                                replicas,
+                                StatefulSetOrdinals.startingAt(template, 2))
+                        .overriddenFor(member)
+                        .template()
+                        .content();
+
+        assertThat(StatefulSetOrdinals.start(copy)).isEqualTo(start);
+        assertThat(StatefulSetOrdinals.partition(copy)).isEqualTo(partition);
     }
 }

@@ -23,7 +23,8 @@ class AdoptableIndexTest {
         assertThat(index.replicas()).isEqualTo(Map.of("shop/db-statefulset", 2));
 
         index.onChanged(ResourceType.PODS, pod(0, ""), pod(0, "{'kind': 'StatefulSet'}"));
-        assertThat(index.replicas()).isEqualTo(Map.of("shop/db-statefulset", 1));
+        assertThat(index.replicas())
+                .isEqualTo(Map.of("shop/db-statefulset", 1, "shop/db-statefulset/firstOrdinal", 1));
 
         index.onChanged(ResourceType.PODS, pod(1, ""), Optional.empty());
         assertThat(index.replicas()).isEmpty();

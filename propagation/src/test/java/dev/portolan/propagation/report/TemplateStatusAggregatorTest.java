@@ -252,6 +252,22 @@ class TemplateStatusAggregatorTest {
         assertThat(status("/phase")).isEqualTo("Released");
     }
 
+    @Test
+    void aStatefulSetsRevisionsDifferWhileTheyDifferInAnyMember() {
+        String status = "'currentRevision': '%s', 'updateRevision': 'new', 'currentReplicas': %d";
+        given(ResourceType.STATEFUL_SETS, status.formatted("new", 2), status.formatted("old", 1));
+        assertThat(
+                        List.of(
+                                status("/currentRevision"),
+                                status("/updateRevision"),
+                                status("/currentReplicas")))
+                .containsExactly("old", "new", "1");
+
+        report(LON, status.formatted("new", 2));
+        assertThat(List.of(status("/currentRevision"), status("/currentReplicas")))
+                .containsExactly("new", "4");
+    }
+
     private void given(ResourceType type, String inFra, String inLon) {
         template =
                 stored(

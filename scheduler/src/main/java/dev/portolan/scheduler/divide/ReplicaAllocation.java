@@ -1,7 +1,10 @@
 package dev.portolan.scheduler.divide;
 
+import dev.portolan.model.cluster.ClusterName;
+
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Map;
 
 /**
  * The replicas that one scheduling decision assigns to each cluster, by fleet index. Filled by one
@@ -13,6 +16,8 @@ public final class ReplicaAllocation {
     private int unplaced;
     private int withheld;
     private int blockedByQuota;
+    private Map<ClusterName, Long> ordinals = Map.of();
+    private String ordinalsNote = "";
 
     public ReplicaAllocation(int clusterCount) {
         this.shares = new int[clusterCount];
@@ -84,5 +89,20 @@ public final class ReplicaAllocation {
 
     public void setUnplaced(int replicas) {
         unplaced = replicas;
+    }
+
+    /** Returns the first ordinal of a divided StatefulSet in each cluster. */
+    public Map<ClusterName, Long> ordinals() {
+        return ordinals;
+    }
+
+    /** Returns the reason why ordinals repeat or have changed the shares; otherwise empty. */
+    public String ordinalsNote() {
+        return ordinalsNote;
+    }
+
+    public void setOrdinals(Map<ClusterName, Long> starts, String note) {
+        ordinals = starts;
+        ordinalsNote = note;
     }
 }

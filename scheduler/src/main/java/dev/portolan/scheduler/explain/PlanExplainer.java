@@ -73,7 +73,8 @@ public final class PlanExplainer {
                 context.request()
                         .current()
                         .map(current -> new MoveCauses(ranking, allocation, current).describe())
-                        .orElse(""));
+                        .orElse(""),
+                allocation.ordinals());
     }
 
     /** Computes {@link Plan#topVerdicts} on first access. */

@@ -74,6 +74,9 @@ public final class PlanSummary {
                                 + " unplaced");
             }
         }
+        if (!allocation.ordinalsNote().isEmpty()) {
+            text.add(allocation.ordinalsNote());
+        }
         if (allocation.blockedByQuota() > 0) {
             text.add(explainQuota());
         }

@@ -7,10 +7,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.StatefulSetOrdinals;
 
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
@@ -27,7 +27,7 @@ final class StatefulSetController implements SimulatedController {
         for (StoredObject statefulSet : pass.live(ResourceType.STATEFUL_SETS)) {
             TreeMap<Integer, StoredObject> pods = new TreeMap<>();
             for (StoredObject pod : pass.snapshot().controlledBy(statefulSet, ResourceType.PODS)) {
-                pods.put(ordinal(pod), pod);
+                pods.put(ordinal(pod) - StatefulSetOrdinals.start(statefulSet.content()), pod);
             }
             reconcile(statefulSet, pods, pass);
             updateStatus(statefulSet, pods, pass);
@@ -42,9 +42,10 @@ final class StatefulSetController implements SimulatedController {
                 Math.min(WorkloadCounts.desiredReplicas(statefulSet), WorkloadCounts.MAX_PODS);
         boolean parallel =
                 statefulSet.content().text("spec", "podManagementPolicy").equals("Parallel");
-        for (int ordinal = 0; ordinal < desired; ordinal++) {
-            StoredObject pod = pods.get(ordinal);
+        for (int index = 0; index < desired; index++) {
+            StoredObject pod = pods.get(index);
             if (pod == null) {
+                int ordinal = StatefulSetOrdinals.start(statefulSet.content()) + index;
                 createClaims(statefulSet, ordinal, pass);
                 pass.create(ResourceType.PODS, newPod(statefulSet, ordinal, pass.now()));
             } else if (PodFields.isTerminal(pod)) {
@@ -54,8 +55,9 @@ final class StatefulSetController implements SimulatedController {
                 return;
             }
         }
-        Map<Integer, StoredObject> excess = pods.tailMap(desired, true).descendingMap();
-        for (StoredObject pod : excess.values()) {
+        var excess = new TreeMap<>(pods);
+        excess.subMap(0, desired).clear();
+        for (StoredObject pod : excess.descendingMap().values()) {
             pass.delete(pod);
             if (!parallel) {
                 return;
@@ -75,11 +77,7 @@ final class StatefulSetController implements SimulatedController {
         if (onDelete || !allReady) {
             return;
         }
-        int partition =
-                statefulSet
-                        .content()
-                        .at("spec", "updateStrategy", "rollingUpdate", "partition")
-                        .asInt();
+        int partition = StatefulSetOrdinals.partition(statefulSet.content());
         pods.tailMap(partition, true).descendingMap().values().stream()
                 .filter(pod -> !isUpdated(pod, statefulSet))
                 .findFirst()

@@ -134,7 +134,7 @@ spec:
                   items: {type: string}
                 adoptable:
                   type: object
-                  description: Replicas of workloads that another federation left in the cluster or that the cluster offers for adoption, by NAMESPACE/NAME-KIND. The annotation portolan.dev/adopt lets this federation take them over.
+                  description: Replicas of workloads that another federation left in the cluster or that the cluster offers for adoption, by NAMESPACE/NAME-KIND. A key that ends in /firstOrdinal has a StatefulSet's first ordinal. The annotation portolan.dev/adopt lets this federation take them over.
                   additionalProperties: {type: integer}
                 volumeClaims:
                   type: object

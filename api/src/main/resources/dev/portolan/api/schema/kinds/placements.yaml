@@ -61,6 +61,10 @@ spec:
                 basedOn: {type: string, pattern: "^[0-9]+$", description: The resourceVersion of the state that the scheduler saw.}
                 madeAt: {type: string, format: date-time, description: The time of the decision.}
                 turn: {type: integer, format: int32, minimum: 0, description: The number of earlier decisions that were based on the same revision.}
+                ordinals:
+                  type: object
+                  description: The first ordinal of a divided StatefulSet in each cluster that has its pods or retained volumes. A cluster without an entry has the template's.
+                  additionalProperties: {type: integer, format: int64}
             status:
               type: object
               description: The explanation and the observed state of the placement.

@@ -118,6 +118,13 @@ public final class AdoptableWorkloads {
                     Json.tree(new Placement.Target(ref.apiVersion(), ref.kind(), ref.name())));
             spec.set("request", Json.tree(workload.request()));
             spec.set("clusters", Json.array(copies));
+            String key =
+                    WorkloadAdoption.firstOrdinalKey(
+                            WorkloadAdoption.id(ref.namespace(), ref.kind(), ref.name()));
+            replicasByMember.forEach((member, reported) ->
+                    Optional.ofNullable(reported.get(key))
+                            .ifPresent(first ->
+                                    spec.withObject("/ordinals").put(member.value(), first)));
         }
         root.withObject("/status").set("clusters", Json.array(List.copyOf(reports.values())));
         return Optional.of(Placement.read(Document.wrap(root)));

@@ -58,7 +58,8 @@ public final class ModelInterner {
                         intern(spec.dependencies()),
                         intern(spec.basedOn()),
                         intern(spec.madeAt()),
-                        spec.turn()),
+                        spec.turn(),
+                        spec.ordinals()),
                 intern(
                         new Placement.Status(
                                 List.of(),
@@ -94,6 +95,7 @@ public final class ModelInterner {
                                                 label -> intern(label.getKey()),
                                                 label -> intern(label.getValue())))),
                 workload.replicas(),
+                workload.firstOrdinal(),
                 intern(workload.request()),
                 intern(workload.nodeConstraints()),
                 intern(workload.apis()),

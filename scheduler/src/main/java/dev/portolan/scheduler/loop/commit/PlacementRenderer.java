@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.placement.OrdinalRange;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.placement.Plan;
@@ -13,8 +14,10 @@ import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.StatefulSetOrdinals;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.scheduler.explain.HeldRequests;
 import dev.portolan.scheduler.loop.status.UnselectedObjectReporter;
@@ -25,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 
 /**
@@ -57,7 +61,8 @@ public final class PlacementRenderer {
                 PlanDependencies.of(plan),
                 plan.basedOn(),
                 now,
-                sequence);
+                sequence,
+                plan.ordinals());
     }
 
     /**
@@ -76,6 +81,7 @@ public final class PlacementRenderer {
                 && nextSpec.replicas() == currentSpec.replicas()
                 && nextSpec.request().equals(currentSpec.request())
                 && nextSpec.clusters().equals(currentSpec.clusters())
+                && nextSpec.ordinals().equals(currentSpec.ordinals())
                 && nextSpec.dependencies().equals(currentSpec.dependencies())
                 && nominated.equals(current.status().nominated())
                 && retainedVolumes(current, plan).equals(current.status().retainedVolumes())
@@ -203,7 +209,11 @@ public final class PlacementRenderer {
 
     /** Returns the placement after a rebalance has moved replicas. */
     public static Rendered moved(
-            StoredObject stored, List<ClusterReplicas> clusters, String reason, Instant now) {
+            StoredObject stored,
+            StoredObject template,
+            List<ClusterReplicas> clusters,
+            String reason,
+            Instant now) {
         Placement.Status before = Placement.read(stored.content()).status();
         int placed = ClusterReplicas.total(Placement.read(stored.content()).spec().clusters());
         int unplaced = Math.max(0, before.unplaced() - (ClusterReplicas.total(clusters) - placed));
@@ -221,6 +231,21 @@ public final class PlacementRenderer {
         List<Placement.Decision> history = prependToHistory(before, clusters, reason, now);
         ObjectNode root = stored.content().mutableCopy();
         overrideClusters(root, clusters);
+        Placement.Spec spec = Placement.read(stored.content()).spec();
+        if (template.key().type().equals(ResourceType.STATEFUL_SETS)
+                && ClusterReplicas.total(clusters) <= spec.replicas()) {
+            var all =
+                    OrdinalRange.of(StatefulSetOrdinals.start(template.content()), spec.replicas());
+            root.withObject("/spec")
+                    .set(
+                            "ordinals",
+                            Json.tree(
+                                    new TreeMap<>(
+                                            all.startsOf(
+                                                    all.split(
+                                                            clusters,
+                                                            spec.assignedOrdinals(all.start()))))));
+        }
         ObjectNode status = root.withObject("/status");
         status.put("unplaced", unplaced);
         status.put("reason", reason);

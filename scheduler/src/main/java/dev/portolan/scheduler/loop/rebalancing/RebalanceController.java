@@ -248,7 +248,8 @@ public final class RebalanceController implements Reconciler<ResourceKey> {
                 committer.commit(
                         new PlanCommitter.Commit(
                                 stored.key(),
-                                PlacementRenderer.moved(stored, clusters, reason, now).content(),
+                                PlacementRenderer.moved(stored, template, clusters, reason, now)
+                                        .content(),
                                 Optional.of(stored.revision()),
                                 template.key(),
                                 template.revision(),

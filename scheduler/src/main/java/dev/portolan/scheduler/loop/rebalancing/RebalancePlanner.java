@@ -97,6 +97,11 @@ public final class RebalancePlanner implements RebalancePreview {
                 && !policy.spec().replicas().avoidDisruption()
                 && cache.placement(Placement.key(workload.ref()))
                         .filter(placement -> placement.status().nominated().isEmpty())
+                        // A move between ranges of ordinals would part other pods from their
+                        // claims.
+                        .filter(placement ->
+                                placement.members().size() < 2
+                                        || workload.claimTemplates().isEmpty())
                         .isPresent();
     }
 }

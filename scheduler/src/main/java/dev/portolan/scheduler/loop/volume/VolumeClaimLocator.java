@@ -1,9 +1,12 @@
 package dev.portolan.scheduler.loop.volume;
 
+import com.google.common.collect.Maps;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClaimLocations;
 import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.placement.OrdinalRange;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -15,8 +18,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -88,25 +93,33 @@ public record VolumeClaimLocator(
     }
 
     /**
-     * Returns, per cluster, the number of StatefulSet replicas up to the highest ordinal that has a
-     * claim there. Kubernetes names such a claim TEMPLATE-STATEFULSET-ORDINAL.
+     * Returns, per cluster, the StatefulSet replicas up to the highest ordinal that has a claim
+     * there. They begin after the lower claims of other clusters.
      */
-    private Map<ClusterName, Integer> replicasWithClaims() {
-        Map<ClusterName, Integer> replicas = new HashMap<>();
+    private Map<ClusterName, OrdinalRange> replicasWithClaims() {
+        Map<ClusterName, NavigableSet<Integer>> byMember = new HashMap<>();
+        NavigableSet<Integer> all = new TreeSet<>(Set.of(workload.firstOrdinal() - 1));
         for (VolumeRequirement template : workload.claimTemplates()) {
+            // Kubernetes names such a claim TEMPLATE-STATEFULSET-ORDINAL.
             String prefix = template.claim().substring(0, template.claim().lastIndexOf('-') + 1);
-            int firstOrdinal = Integer.parseInt(template.claim().substring(prefix.length()));
             for (MemberCluster member : members) {
                 claimsOf(member).stream()
                         .filter(name -> name.startsWith(prefix))
                         .map(name -> name.substring(prefix.length()))
                         .filter(ORDINAL.asMatchPredicate())
-                        .map(ordinal -> Integer.parseInt(ordinal) - firstOrdinal + 1)
-                        .filter(count -> count > 0 && count <= workload.replicas())
-                        .forEach(count -> replicas.merge(member.name(), count, Math::max));
+                        .map(Integer::valueOf)
+                        .filter(ordinal ->
+                                ordinal >= workload.firstOrdinal()
+                                        && ordinal - workload.firstOrdinal() < workload.replicas())
+                        .forEach(ordinal ->
+                                byMember.computeIfAbsent(member.name(), _ -> new TreeSet<>())
+                                        .add(ordinal));
             }
         }
-        return replicas;
+        byMember.values().forEach(all::addAll);
+        return Maps.transformValues(
+                byMember,
+                own -> new OrdinalRange(all.headSet(own.first()).last() + 1L, own.last() + 1L));
     }
 
     /**

@@ -17,6 +17,7 @@ import dev.portolan.model.workload.NodeConstraints;
 import dev.portolan.model.workload.ObjectReferences;
 import dev.portolan.model.workload.Priority;
 import dev.portolan.model.workload.ServiceRef;
+import dev.portolan.model.workload.StatefulSetOrdinals;
 import dev.portolan.model.workload.VolumeRequirement;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.model.workload.WorkloadGang;
@@ -103,6 +104,7 @@ public record WorkloadReader(
                                                 .map(custom -> custom.replicas(object))
                                                 .orElseGet(() -> builtInReplicas(object)))
                                 : 0,
+                        StatefulSetOrdinals.start(object),
                         interpreter
                                 .map(custom -> custom.request(object, pods.spec()))
                                 .orElseGet(() -> hasPods ? pods.request() : ResourceVector.ZERO),
@@ -246,7 +248,7 @@ public record WorkloadReader(
                             + "-"
                             + object.name()
                             + "-"
-                            + Math.max(0, object.at("spec", "ordinals", "start").asInt());
+                            + StatefulSetOrdinals.start(object);
             requirements.add(volumeRequirement(name, template));
         }
         references.stream()

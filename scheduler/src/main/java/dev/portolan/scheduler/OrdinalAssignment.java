@@ -1,0 +1,220 @@
+package dev.portolan.scheduler;
+
+import com.google.common.collect.Maps;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.placement.OrdinalRange;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PlacementRequest;
+import dev.portolan.model.placement.VolumeLocation;
+import dev.portolan.model.policy.Overrides;
+import dev.portolan.model.policy.ReplicaRule;
+import dev.portolan.scheduler.divide.ReplicaAllocation;
+import dev.portolan.scheduler.explain.ClusterRanking;
+
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/**
+ * Gives each member of a divided StatefulSet its own range of ordinals. Pods without claims of
+ * their own are renumbered to fit the policy's shares. For the others, {@link OrdinalDivision} fits
+ * the shares to the ordinals. For one decision and thread.
+ */
+final class OrdinalAssignment {
+    private static final String REPEATED =
+            "ordinals repeat in several members, because their pods keep the claims that they have";
+    private static final String ADJUSTED =
+            "pods keep their ordinals and claims, so a member can gain or lose only the ordinals at"
+                    + " the ends of its range";
+
+    private final ClusterRanking ranking;
+    private final PlacementRequest request;
+    private final ReplicaAllocation preferred;
+    private final List<ClusterReplicas> shares;
+    private final OrdinalRange wanted;
+    private final Map<ClusterName, OrdinalRange> running;
+
+    /** The running ordinals, and those that must resume where their claims are. */
+    private final Map<ClusterName, OrdinalRange> reserved;
+
+    OrdinalAssignment(ClusterRanking ranking, ReplicaAllocation preferred) {
+        this.ranking = ranking;
+        this.preferred = preferred;
+        request = ranking.context().request();
+        // Full members come first, because the member with the highest ordinals grows.
+        shares =
+                Arrays.stream(preferred.chosen())
+                        .boxed()
+                        .sorted(
+                                Comparator.comparing(
+                                        c -> preferred.share(c) < ranking.maxReplicas(c)))
+                        .map(c ->
+                                new ClusterReplicas(
+                                        ranking.context().member(c).name(), preferred.share(c)))
+                        .filter(share -> share.replicas() > 0)
+                        .toList();
+        wanted = OrdinalRange.of(request.workload().firstOrdinal(), request.workload().replicas());
+        running =
+                request.current()
+                        .map(placement -> placement.spec().assignedOrdinals(wanted.start()))
+                        .orElse(Map.of());
+        reserved = new TreeMap<>(running);
+    }
+
+    /**
+     * Returns the allocation with its ordinals.
+     *
+     * @param unpinned the division that the policy would make without regard to volumes
+     */
+    ReplicaAllocation assign(ReplicaAllocation unpinned) {
+        boolean hasClaims = !request.workload().claimTemplates().isEmpty();
+        if (hasClaims && request.mustStayWithVolumes()) {
+            request.current().ifPresent(this::reserveRetained);
+            reserveClaimed();
+        }
+        if (!isDivided() || shares.isEmpty() || (!hasClaims && isUnchanged())) {
+            return numbered(preferred, grownInPlace(), "");
+        }
+        Map<ClusterName, OrdinalRange> split = wanted.split(shares, running);
+        if (!hasClaims || reserved.isEmpty()) {
+            return numbered(preferred, split, "");
+        }
+        if (overlap(reserved.values())) {
+            return numbered(preferred, grownInPlace(), shares.size() > 1 ? REPEATED : "");
+        }
+        if (isPermittedMove(split)) {
+            return numbered(preferred, split, "");
+        }
+        OrdinalDivision division =
+                OrdinalDivision.best(ranking, preferred, unpinned, running, reserved);
+        ReplicaAllocation result = division.allocation();
+        return numbered(result, division.ranges(), result.equals(preferred) ? "" : ADJUSTED);
+    }
+
+    private ReplicaAllocation numbered(
+            ReplicaAllocation allocation, Map<ClusterName, OrdinalRange> ranges, String note) {
+        Map<ClusterName, OrdinalRange> all = new HashMap<>(ranges);
+        if (request.mustStayWithVolumes()) {
+            reserved.forEach(all::putIfAbsent);
+        }
+        allocation.setOrdinals(wanted.startsOf(all), note);
+        return allocation;
+    }
+
+    /** Protected volumes have one primary, which runs all pods. */
+    private boolean isDivided() {
+        return request.policy().spec().replicas().mode() == ReplicaRule.Mode.Divide
+                && request.volumes().stream().noneMatch(VolumeLocation::primary)
+                && !new Overrides(request.policy().spec().overrides()).setsOrdinals();
+    }
+
+    private boolean isUnchanged() {
+        return shares.size() == running.size()
+                && shares.stream()
+                        .allMatch(share ->
+                                running.containsKey(share.cluster())
+                                        && running.get(share.cluster()).size() == share.replicas()
+                                        && running.get(share.cluster()).nestsWith(wanted));
+    }
+
+    private void reserveRetained(Placement current) {
+        Function<ClusterName, Long> startIn =
+                member -> current.spec().ordinals().getOrDefault(member, wanted.start());
+        Map<ClusterName, Integer> counts = current.replicasWithVolumes();
+        var starts = new TreeSet<>(counts.keySet().stream().map(startIn).toList());
+        request.claims().replicas().values().forEach(claimed -> starts.add(claimed.start()));
+        counts.forEach((member, count) -> {
+            // After the template's first ordinal has risen, a count includes volumes below the
+            // range.
+            long start = startIn.apply(member);
+            long end =
+                    Math.min(
+                            start + count,
+                            Objects.requireNonNullElse(starts.higher(start), Long.MAX_VALUE));
+            reserved.merge(
+                    member,
+                    new OrdinalRange(start, end),
+                    (live, kept) -> live.size() > kept.size() ? live : kept);
+        });
+    }
+
+    /**
+     * Adds the claims that the Placement does not know, unless another member has their ordinal.
+     */
+    private void reserveClaimed() {
+        Map<ClusterName, OrdinalRange> claimed = new TreeMap<>(request.claims().replicas());
+        claimed.keySet().retainAll(request.pinnedByVolumes().keySet());
+        if (reserved.isEmpty()) {
+            reserved.putAll(claimed);
+            return;
+        }
+        claimed.forEach(this::reserve);
+    }
+
+    private void reserve(ClusterName member, OrdinalRange claims) {
+        OrdinalRange own = reserved.getOrDefault(member, OrdinalRange.of(claims.end() - 1, 1));
+        long start = Math.min(own.start(), claims.start());
+        long end = Math.max(own.end(), claims.end());
+        for (OrdinalRange other :
+                Maps.filterKeys(reserved, name -> !member.equals(name)).values()) {
+            if (other.end() <= own.start()) {
+                start = Math.max(start, other.end());
+            } else if (other.start() >= own.end()) {
+                end = Math.min(end, other.start());
+            } else {
+                return;
+            }
+        }
+        reserved.put(member, new OrdinalRange(start, end));
+    }
+
+    private static boolean overlap(Collection<OrdinalRange> ranges) {
+        List<OrdinalRange> sorted =
+                ranges.stream().sorted(Comparator.comparingLong(OrdinalRange::start)).toList();
+        return IntStream.range(1, sorted.size())
+                .anyMatch(i -> sorted.get(i).start() < sorted.get(i - 1).end());
+    }
+
+    /** Returns ranges that may overlap. Each keeps its pods, and grows toward the first ordinal. */
+    private Map<ClusterName, OrdinalRange> grownInPlace() {
+        Map<ClusterName, OrdinalRange> ranges = new HashMap<>();
+        for (ClusterReplicas share : shares) {
+            OrdinalRange own =
+                    running.getOrDefault(
+                            share.cluster(), reserved.getOrDefault(share.cluster(), wanted));
+            long start =
+                    Math.min(own.start(), Math.min(own.end(), wanted.end()) - share.replicas());
+            ranges.put(
+                    share.cluster(),
+                    OrdinalRange.of(Math.max(wanted.start(), start), share.replicas()));
+        }
+        return ranges;
+    }
+
+    /**
+     * Returns true if pods that may leave their claims go to a new member or leave one, and no
+     * member both gains and loses pods. Scaling is no reason to move.
+     */
+    private boolean isPermittedMove(Map<ClusterName, OrdinalRange> split) {
+        return !request.mustStayWithVolumes()
+                && !split.keySet().equals(running.keySet())
+                && running.values().stream().allMatch(own -> own.intersect(wanted).equals(own))
+                && running.values().stream().mapToInt(OrdinalRange::size).sum()
+                        == preferred.placed()
+                && running.entrySet().stream()
+                        .allMatch(own ->
+                                own.getValue()
+                                        .nestsWith(
+                                                split.getOrDefault(own.getKey(), own.getValue())));
+    }
+}
