@@ -61,7 +61,12 @@ final class ControlledPlanner {
             holds.add(DependencyHold.SUSPENDED);
         }
         return new CopyPlan(
-                deletes ? Optional.empty() : input.live().flatMap(this::updateMark).or(() -> apply),
+                deletes
+                        ? Optional.empty()
+                        : input.live()
+                                .flatMap(this::updateMark)
+                                .or(() -> apply)
+                                .or(() -> input.live().flatMap(this::recordBaseline)),
                 deletes,
                 waiting,
                 plan.newDriftBaseline(),
@@ -102,6 +107,20 @@ final class ControlledPlanner {
         Document patch = KeepMark.patch(mark);
         return Optional.of(
                 CopyPlan.Apply.patch(CopyPlan.Verb.MARK, key, patch, "onDelete changed", copy));
+    }
+
+    private Optional<CopyPlan.Apply> recordBaseline(Document copy) {
+        return input.driftBaseline()
+                .filter(_ -> context.reportsDrift(key) && context.isPlacedHere(key))
+                .flatMap(baseline -> MutationMark.patch(copy, baseline))
+                .map(patch ->
+                        CopyPlan.Apply.patch(
+                                CopyPlan.Verb.MARK,
+                                key,
+                                patch,
+                                "records the fields that the member has changed in the apply",
+                                copy))
+                .filter(patch -> suspension.reasonToHold(patch).isEmpty());
     }
 
     private CopyPlan.Apply withMark(CopyPlan.Apply apply) {

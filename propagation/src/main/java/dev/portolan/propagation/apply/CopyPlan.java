@@ -43,7 +43,7 @@ public record CopyPlan(
     public enum Verb {
         /** A server-side apply of a manifest. */
         APPLY,
-        /** A merge patch of the {@link KeepMark}. */
+        /** A merge patch of the {@link KeepMark} or the {@link MutationMark}. */
         MARK,
         /** A merge patch that removes Portolan's metadata, and leaves the object to the member. */
         RELEASE

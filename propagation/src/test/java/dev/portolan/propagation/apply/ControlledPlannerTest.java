@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.MembersOptions;
 import dev.portolan.model.cluster.AdoptionScope;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -29,6 +30,7 @@ import dev.portolan.propagation.desired.FederationSnapshot;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Locale;
@@ -291,6 +293,42 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
         assertThat(writes()).containsEntry(registry, "RELEASE");
     }
 
+    @Test
+    void aNewLeaderDoesNotReportAWebhooksChangeAsDrift() {
+        policy("{'drift': {'mode': 'Report'}}");
+        liveObjects.compute(
+                WEB, (_, copy) -> copy.edit(root -> root.withObject("/spec").put("replicas", 7)));
+        CopyState applied = CopyState.EMPTY.withDriftBaseline(Optional.of(Set.of("spec.replicas")));
+        planWeb(applied)
+                .apply()
+                .ifPresent(mark ->
+                        liveObjects.compute(
+                                WEB,
+                                (_, copy) ->
+                                        copy.edit(root ->
+                                                root.withObject("/metadata/annotations")
+                                                        .setAll(
+                                                                (ObjectNode)
+                                                                        mark.body()
+                                                                                .at(
+                                                                                        "metadata",
+                                                                                        "annotations")))));
+
+        assertThat(planWeb(applied).writes()).isFalse();
+        assertThat(planWeb(CopyState.EMPTY).finding()).isEmpty();
+        liveObjects.compute(
+                WEB, (_, copy) -> copy.edit(root -> root.withObject("/spec").remove("template")));
+        assertThat(planWeb(CopyState.EMPTY).finding().orElseThrow().message())
+                .contains("spec.template")
+                .doesNotContain("replicas");
+    }
+
+    private CopyPlan planWeb(CopyState state) {
+        return new ApplyStateMachine(FEDERATION, MembersOptions.DEMO)
+                .plan(WEB, state, controlledContext(), Set.of(), Instant.EPOCH)
+                .plan();
+    }
+
     private Map<ResourceKey, String> writes() {
         ApplyPlan plan = revisedPlan();
         Map<ResourceKey, String> writes = new HashMap<>();
@@ -300,32 +338,33 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
     }
 
     private ApplyPlan revisedPlan() {
+        return ApplyPlan.underControls(controlledContext());
+    }
+
+    private ApplyContext controlledContext() {
         FederationSnapshot snapshot =
                 index.update(PersistentMap.copyOf(objects), deletions.objects());
         Map<ResourceKey, DesiredObject> byKey = new HashMap<>(snapshot.intents().byKey());
         protectedWorkloads.forEach(
                 key -> byKey.compute(key, (_, desired) -> desired.withProtection(true, Map.of())));
-        var context =
-                new ApplyContext(
-                        MemberCluster.read(
-                                json(
-                                        "{'metadata': {'name': 'fra'}, 'spec': {'endpoint':"
-                                                + " 'https://a', 'volumeGateImage': 'gate:1'}}")),
-                        TestDesiredStates.of(
-                                byKey.values(), snapshot.objects()::find, NamespaceHolds.NONE),
-                        derived,
-                        liveObjects,
-                        replicaCounts,
-                        new MemberFacts(
-                                snapshot.intents().types(),
-                                Map.of(),
-                                Map.of(),
-                                Map.of(),
-                                Map.of(),
-                                Set.of()),
-                        AdoptionScope.NONE,
-                        snapshot.controls());
-        return ApplyPlan.underControls(context);
+        return new ApplyContext(
+                MemberCluster.read(
+                        json(
+                                "{'metadata': {'name': 'fra'}, 'spec': {'endpoint':"
+                                        + " 'https://a', 'volumeGateImage': 'gate:1'}}")),
+                TestDesiredStates.of(byKey.values(), snapshot.objects()::find, NamespaceHolds.NONE),
+                derived,
+                liveObjects,
+                replicaCounts,
+                new MemberFacts(
+                        snapshot.intents().types(),
+                        Map.of(),
+                        Map.of(),
+                        Map.of(),
+                        Map.of(),
+                        Set.of()),
+                AdoptionScope.NONE,
+                snapshot.controls());
     }
 
     /** Carries out the plan, after which nothing may be left to write. */
