@@ -24,7 +24,9 @@ public record MemberProgress(
 
     /** The state of a member. */
     public enum State {
-        /** The member has not been given the target version. */
+        /**
+         * The member has not been given the target version, or has yet to start it outside a wave.
+         */
         Pending,
         Updating,
         /** The member was healthy, and is starting or stopping replicas. */

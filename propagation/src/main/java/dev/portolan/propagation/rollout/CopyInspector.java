@@ -11,6 +11,7 @@ import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.rollout.MemberProgress;
 import dev.portolan.model.rollout.Rollout;
+import dev.portolan.model.workload.StatefulSetOrdinals;
 import dev.portolan.propagation.apply.DesiredObject;
 import dev.portolan.propagation.apply.ManifestCache;
 import dev.portolan.propagation.apply.OverrideFailure;
@@ -154,7 +155,10 @@ final class CopyInspector {
         Finding judge(List<HealthGate> gates) {
             Optional<String> obstacle = obstacle();
             if (obstacle.isPresent()) {
-                return new Finding(Verdict.BLOCKED, obstacle.get());
+                return snapshot.staging()
+                        .deadlock(desired.key(), member.name())
+                        .map(reason -> new Finding(Verdict.BROKEN, reason))
+                        .orElse(new Finding(Verdict.BLOCKED, obstacle.get()));
             }
             if (!view.observed()) {
                 return unobserved();
@@ -239,9 +243,7 @@ final class CopyInspector {
         int toUpdate =
                 copy.text("spec", "updateStrategy", "type").equals("OnDelete")
                         ? 0
-                        : report.desired()
-                                - copy.at("spec", "updateStrategy", "rollingUpdate", "partition")
-                                        .asInt();
+                        : report.desired() - StatefulSetOrdinals.partition(copy);
         String cause =
                 report.refused()
                         .map(WorkloadReport.Refused::message)

@@ -70,7 +70,8 @@ final class RolloutDecider {
         switch (decider.phase) {
             case Progressing -> decider.advance();
             case RollingBack -> decider.followRollback();
-            case Complete, RolledBack, Failed -> {}
+            case Complete -> decider.confirmStableVersion();
+            case RolledBack, Failed -> {}
         }
         return new Step(decider.toStatus(status).withShares(input.shares()), decider.wakeAt);
     }
@@ -270,6 +271,24 @@ final class RolloutDecider {
         String failure = member.state() == MemberProgress.State.Failed ? member.message() : "";
         return MemberProgress.pending(member.cluster(), stable)
                 .enter(MemberProgress.State.RollingBack, failure, input.now());
+    }
+
+    /**
+     * The members of a first or undone version, and those that join later, get it without a wave.
+     */
+    private void confirmStableVersion() {
+        waves.replaceAll(wave ->
+                wave.withMembers(
+                        wave.members().stream()
+                                .map(member ->
+                                        member.state() == MemberProgress.State.Pending
+                                                        && isHealthy(member)
+                                                ? member.enter(
+                                                        MemberProgress.State.Healthy,
+                                                        "",
+                                                        input.now())
+                                                : member)
+                                .toList()));
     }
 
     private void followRollback() {

@@ -177,7 +177,10 @@ final class RolloutReconciler {
         return new Edit.Changed(saveWritten(workload, number, earlier, pass));
     }
 
-    /** Configuration that the target names, and that is created after it, completes the target. */
+    /**
+     * Configuration that the target names, and that is created before it has run, completes the
+     * target.
+     */
     private WorkloadVersion amendedTarget(StagedWorkload workload, Pass pass) {
         StoredVersion target = workload.target().orElseThrow();
         return saveWritten(workload, target.version().number(), List.of(target), pass);

@@ -22,10 +22,13 @@ final class MemberVersions {
 
     private record Used(Part part, ResourceKey user) {}
 
+    /** The workload for which a shared object keeps its older content. */
+    record Blocker(ResourceKey shared, ResourceKey workload) {}
+
     private final ClusterName member;
     private final Map<ResourceKey, Assignment> assignments = new TreeMap<>();
     private final Map<ResourceKey, Used> configuration = new HashMap<>();
-    private final Map<ResourceKey, String> heldBack = new HashMap<>();
+    private final Map<ResourceKey, Blocker> heldBack = new HashMap<>();
 
     MemberVersions(ClusterName member) {
         this.member = member;
@@ -75,10 +78,7 @@ final class MemberVersions {
             if (stable.flatMap(good -> good.content().find(entry.getKey()))
                     .filter(wanted::hasDataOf)
                     .isEmpty()) {
-                heldBack.put(
-                        user,
-                        "shares %s with %s, whose rollout has not reached this member"
-                                .formatted(entry.getKey(), used.user()));
+                heldBack.put(user, new Blocker(entry.getKey(), used.user()));
                 return new Assignment(stable, assigned.workload());
             }
         }
@@ -93,7 +93,7 @@ final class MemberVersions {
         return Optional.ofNullable(configuration.get(key)).map(Used::part);
     }
 
-    Optional<String> reasonHeldBack(ResourceKey workload) {
+    Optional<Blocker> blockerOf(ResourceKey workload) {
         return Optional.ofNullable(heldBack.get(workload));
     }
 }

@@ -18,10 +18,11 @@ import java.util.stream.Stream;
 
 /**
  * Separates the fields of an object that belong to its version from those that take effect at once:
- * the replica count, {@code spec.paused}, and the annotations that control Portolan. Thread-safe.
+ * the replica count, the ordinals, {@code spec.paused}, and the annotations that control Portolan.
+ * Thread-safe.
  */
 final class StagedFields {
-    private static final List<String> UNSTAGED_SPEC = List.of("replicas", "paused");
+    private static final List<String> UNSTAGED_SPEC = List.of("replicas", "ordinals", "paused");
     private static final String UNSTAGED_ANNOTATIONS = "portolan.dev/";
 
     // Both caches save a deep copy in every pass. Their keys are compared by identity.

@@ -11,7 +11,9 @@ import dev.portolan.propagation.apply.ContentPins;
 import dev.portolan.propagation.apply.ContentPins.Pin;
 import dev.portolan.propagation.apply.DesiredObject;
 
+import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -80,8 +82,42 @@ final class StagedGroup {
     }
 
     Optional<String> reasonHeldBack(ResourceKey workload, ClusterName member) {
+        return blockerOf(workload, member)
+                .map(blocker ->
+                        "shares %s with %s, whose rollout has not reached this member"
+                                .formatted(blocker.shared(), blocker.workload()));
+    }
+
+    /** Returns the reason if the workload waits in a member for rollouts that wait for its own. */
+    Optional<String> deadlock(ResourceKey workload, ClusterName member) {
+        Set<ResourceKey> awaited = new HashSet<>();
+        Deque<ResourceKey> open =
+                new ArrayDeque<>(awaitedRollout(workload, member).stream().toList());
+        while (!open.isEmpty()) {
+            ResourceKey next = open.remove();
+            if (awaited.add(next)) {
+                workload(next)
+                        .orElseThrow()
+                        .runningWave()
+                        .forEach(other -> awaitedRollout(next, other).ifPresent(open::add));
+            }
+        }
+        return blockerOf(workload, member)
+                .filter(_ -> awaited.contains(workload))
+                .map(blocker ->
+                        "shares %s with %s, and each rollout waits for the other; give their waves the same order of members, and retry"
+                                .formatted(blocker.shared(), blocker.workload()));
+    }
+
+    private Optional<ResourceKey> awaitedRollout(ResourceKey workload, ClusterName member) {
+        return blockerOf(workload, member)
+                .map(MemberVersions.Blocker::workload)
+                .filter(other -> workload(other).orElseThrow().hasYetToReach(member));
+    }
+
+    private Optional<MemberVersions.Blocker> blockerOf(ResourceKey workload, ClusterName member) {
         return Optional.ofNullable(members.get(member))
-                .flatMap(versions -> versions.reasonHeldBack(workload));
+                .flatMap(versions -> versions.blockerOf(workload));
     }
 
     /**
@@ -106,6 +142,7 @@ final class StagedGroup {
                     .forEach(dependency -> keep(dependency, workload, byKey, objects));
             for (ClusterName member : workload.placement().members()) {
                 pinConfiguration(workload, member, byKey, pins, objects);
+                withholdLaterConfiguration(workload, member, pins);
             }
         }
         pins.forEach((key, byMember) ->
@@ -174,6 +211,30 @@ final class StagedGroup {
                             versions.configuration(key)
                                     .map(used -> used.pin(newest.template().content(), 0))
                                     .orElseGet(Pin.Held::new));
+        }
+    }
+
+    /**
+     * Keeps an object from a member whose version predates it, unless another workload's version
+     * has it there. A rollback empties it, which an optional reference cannot tell from its
+     * absence.
+     */
+    private void withholdLaterConfiguration(
+            StagedWorkload workload,
+            ClusterName member,
+            Map<ResourceKey, Map<ClusterName, Pin>> pins) {
+        for (ResourceKey key :
+                in(member)
+                        .versionOf(workload.template().key())
+                        .map(workload::createdAfter)
+                        .orElse(List.of())) {
+            Pin pin =
+                    workload.target()
+                            .filter(_ -> workload.isRolledBackIn(member))
+                            .flatMap(failed -> failed.content().find(key))
+                            .map(VersionContent.Part::pinWithoutData)
+                            .orElseGet(Pin.Held::new);
+            pins.computeIfAbsent(key, _ -> new HashMap<>()).putIfAbsent(member, pin);
         }
     }
 

@@ -9,6 +9,7 @@ import dev.portolan.model.policy.RolloutRule;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.rollout.MemberProgress;
 import dev.portolan.model.rollout.Rollout;
 
 import java.util.List;
@@ -66,7 +67,66 @@ public record StagedWorkload(
 
     /** Returns true if users have made a change that is not yet the target version. */
     public boolean isEdited() {
-        return target().filter(target -> written.includes(target.content())).isEmpty();
+        return target().filter(target -> written.includes(target.content()))
+                .filter(target -> createdAfter(target).isEmpty() || !hasRun(target))
+                .isEmpty();
+    }
+
+    /**
+     * Returns the configuration that a version's template names, and that did not exist in its
+     * time.
+     */
+    List<ResourceKey> createdAfter(StoredVersion known) {
+        return known.version().dependencies().stream()
+                .filter(dependency -> dependency.clusters().isEmpty())
+                .map(dependency -> dependency.key(placement.namespace()))
+                .filter(key -> written.find(key).isPresent() && known.content().lacks(key))
+                .toList();
+    }
+
+    /**
+     * Until a version has been healthy somewhere, its pods may be waiting for their configuration.
+     */
+    private boolean hasRun(StoredVersion known) {
+        return members()
+                .anyMatch(member ->
+                        member.version() == known.version().number()
+                                && member.state() == MemberProgress.State.Healthy);
+    }
+
+    /** Returns true if a failure has taken the target version from a member. */
+    boolean isRolledBackIn(ClusterName name) {
+        return members()
+                .anyMatch(member ->
+                        member.cluster().equals(name)
+                                && (member.state() == MemberProgress.State.RollingBack
+                                        || member.state() == MemberProgress.State.RolledBack));
+    }
+
+    /** Returns true if the rollout is under way, and a later wave has the member. */
+    boolean hasYetToReach(ClusterName name) {
+        return !isEdited()
+                && status().filter(status ->
+                                status.phase() == Rollout.Phase.Progressing
+                                        && status.members()
+                                                .anyMatch(member ->
+                                                        member.cluster().equals(name)
+                                                                && member.version()
+                                                                        != status.targetVersion()))
+                        .isPresent();
+    }
+
+    /** Returns the members of the wave that has started and not ended. */
+    Stream<ClusterName> runningWave() {
+        return status().stream()
+                .flatMap(status -> status.waves().stream())
+                .filter(wave -> wave.state().isRunning())
+                .flatMap(wave -> wave.members().stream())
+                .map(MemberProgress::cluster);
+    }
+
+    private Stream<MemberProgress> members() {
+        return status().stream().flatMap(Rollout.Status::members);
     }
 
     /** Returns a version's configuration, without what only the overrides of other members name. */

@@ -90,6 +90,11 @@ public final class Staging {
         return groups.find(template).flatMap(group -> group.reasonHeldBack(template, member));
     }
 
+    /** Returns the reason why a member can never get the version that the Rollout lists for it. */
+    public Optional<String> deadlock(ResourceKey template, ClusterName member) {
+        return groups.find(template).flatMap(group -> group.deadlock(template, member));
+    }
+
     /** Returns the keys of the MemberServices in failed waves, which clients are to avoid. */
     public Set<ResourceKey> drainedServices() {
         return drained.sets().keySet();

@@ -73,6 +73,13 @@ public record VersionContent(Part workload, SortedMap<ResourceKey, Part> configu
                     || Json.document(overrides).isSameJson(Json.document(other.overrides));
         }
 
+        Pin pinWithoutData() {
+            return new Pin.Snapshot(
+                    revision,
+                    content.edit(root -> root.remove(List.of("data", "binaryData"))),
+                    Overrides.NONE);
+        }
+
         /** Returns the object in this version, with the unstaged fields of its newest template. */
         Pin pin(Document newest, int configurationVersion) {
             return new Pin.Snapshot(
@@ -160,11 +167,18 @@ public record VersionContent(Part workload, SortedMap<ResourceKey, Part> configu
 
     /** Returns the configuration that only overrides name, and that only some members may get. */
     Set<ResourceKey> namedByOverrides() {
-        return Sets.difference(
-                configuration.keySet(),
-                NAMED_BY_TEMPLATE
-                        .asMap()
-                        .computeIfAbsent(workload.content(), ObjectReferences::configurationOf));
+        return Sets.difference(configuration.keySet(), namedByTemplate());
+    }
+
+    /** Returns true if the template names an object that is no part of this version. */
+    boolean lacks(ResourceKey key) {
+        return !configuration.containsKey(key) && namedByTemplate().contains(key);
+    }
+
+    private Set<ResourceKey> namedByTemplate() {
+        return NAMED_BY_TEMPLATE
+                .asMap()
+                .computeIfAbsent(workload.content(), ObjectReferences::configurationOf);
     }
 
     public Optional<Part> find(ResourceKey key) {

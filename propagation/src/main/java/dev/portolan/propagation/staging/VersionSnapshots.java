@@ -93,7 +93,12 @@ public record VersionSnapshots(WorkloadVersion version, Map<String, RolloutSnaps
                 });
         String rules = overrides.isEmpty() ? "" : addOverrides(Document.wrap(overrides), added);
         int configurationVersion =
-                earlier.stream().anyMatch(old -> content.changesDataOf(old.content()))
+                earlier.stream()
+                                .anyMatch(old ->
+                                        content.changesDataOf(old.content())
+                                                || (old.version().number() != number
+                                                        && content.configuration().keySet().stream()
+                                                                .anyMatch(old.content()::lacks)))
                         ? number
                         : earlier.stream()
                                 .mapToInt(old -> old.version().configurationVersion())

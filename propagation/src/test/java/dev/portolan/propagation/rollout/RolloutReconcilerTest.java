@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.rollout.MemberProgress;
 import dev.portolan.model.rollout.Rollout;
 import dev.portolan.model.rollout.WaveStatus;
 
@@ -285,5 +286,90 @@ class RolloutReconcilerTest {
 
         assertThat(federation.inMembers(ResourceType.SECRETS, snapshot, "/type"))
                 .containsOnly("none");
+    }
+
+    @Test
+    void membersOfAFirstOrUndoneVersionBecomeHealthy() {
+        assertThat(federation.status("web").members().map(MemberProgress::state))
+                .containsOnly(MemberProgress.State.Healthy);
+        for (String image : List.of("app:2", "app:1")) {
+            federation.deployment("web", image);
+            federation.settle();
+        }
+        assertThat(federation.status("web").members().map(MemberProgress::state))
+                .containsOnly(MemberProgress.State.Healthy);
+    }
+
+    @Test
+    void configurationThatIsCreatedForRunningPodsGoesThroughTheWaves() {
+        deployApiBeforeItsConfiguration();
+        assertThat(lateData()).containsExactly("1", "none");
+        federation.approve("api");
+        assertThat(lateData()).containsOnly("1");
+    }
+
+    @Test
+    void aRollbackEmptiesConfigurationThatTheStableVersionLacks() {
+        federation.policy("1h", "");
+        deployApiBeforeItsConfiguration();
+        federation.unavailable.add("api");
+        federation.settle();
+        federation.passAfter(600);
+        federation.settle();
+        assertThat(lateData()).containsExactly("", "none");
+    }
+
+    @Test
+    void configurationThatPodsWaitForNeedsNoWaves() {
+        federation.unavailable.add("api");
+        deployApiBeforeItsConfiguration();
+        assertThat(lateData()).containsOnly("1");
+        assertThat(federation.status("api").targetVersion()).isEqualTo(1);
+    }
+
+    private void deployApiBeforeItsConfiguration() {
+        federation.deployment("api", "app:1");
+        federation.edit(
+                ResourceType.DEPLOYMENTS,
+                "api",
+                root ->
+                        root.withObject("/spec/template/spec/containers/0/envFrom/0/configMapRef")
+                                .put("name", "late"));
+        federation.place("api", 2, SETTINGS.replace("settings", "late"));
+        federation.settle();
+        federation.put(
+                ResourceType.CONFIG_MAPS,
+                "{'kind': 'ConfigMap', 'metadata': {'namespace': 'shop', 'name': 'late'}, 'data':"
+                        + " {'a': '1'}}");
+        federation.settle();
+    }
+
+    private List<String> lateData() {
+        return federation.inMembers(ResourceType.CONFIG_MAPS, "late", "/data/a");
+    }
+
+    @Test
+    void rolloutsThatWaitForEachOtherFailAndSayWhy() {
+        federation.put(
+                ResourceType.PLACEMENT_POLICIES,
+                """
+                {'metadata': {'namespace': 'shop', 'name': 'reverse'},
+                 'spec': {'priority': 9, 'resourceSelectors': [{'apiVersion': 'apps/v1', 'kind': 'Deployment', 'name': 'api'}],
+                  'rollout': {'waves': [{'name': 'canary', 'clusters': {'clusterNames': ['b']}}]}}}
+                """);
+        federation.deployment("api", "app:1");
+        federation.place("api", 2, SETTINGS);
+        federation.edit(
+                ResourceType.PLACEMENTS,
+                "api-deployment",
+                root -> root.withObject("/spec").put("policy", "PlacementPolicy shop/reverse"));
+        federation.settle();
+
+        federation.settings("green");
+        federation.settle();
+
+        assertThat(federation.colours()).containsOnly("blue");
+        assertThat(federation.status("api").phase()).isEqualTo(Rollout.Phase.RolledBack);
+        assertThat(federation.status("api").message()).contains("web", "same order");
     }
 }
