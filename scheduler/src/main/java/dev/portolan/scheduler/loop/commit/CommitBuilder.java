@@ -164,6 +164,7 @@ public final class CommitBuilder {
                                 PlacementRenderer.moved(
                                         cache.get(key).orElseThrow(),
                                         plan.clusters(),
+                                        plan.ordinals(),
                                         plan.unplaced(),
                                         plan.describeChange(),
                                         now),

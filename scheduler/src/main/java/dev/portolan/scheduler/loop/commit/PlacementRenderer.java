@@ -2,6 +2,7 @@ package dev.portolan.scheduler.loop.commit;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.OrdinalRange;
@@ -26,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -217,13 +219,23 @@ public final class PlacementRenderer {
         Placement.Status before = Placement.read(stored.content()).status();
         int placed = ClusterReplicas.total(Placement.read(stored.content()).spec().clusters());
         int unplaced = Math.max(0, before.unplaced() - (ClusterReplicas.total(clusters) - placed));
-        return moved(stored, clusters, unplaced, reason, now);
+        Placement.Spec spec = Placement.read(stored.content()).spec();
+        var all = OrdinalRange.of(StatefulSetOrdinals.start(template.content()), spec.replicas());
+        boolean isDivided =
+                template.key().type().equals(ResourceType.STATEFUL_SETS)
+                        && ClusterReplicas.total(clusters) <= spec.replicas();
+        Map<ClusterName, Long> ordinals =
+                isDivided
+                        ? all.startsOf(all.split(clusters, spec.assignedOrdinals(all.start())))
+                        : spec.ordinals();
+        return moved(stored, clusters, ordinals, unplaced, reason, now);
     }
 
     /** Returns the placement with other clusters, and the rest of its spec unchanged. */
     static Rendered moved(
             StoredObject stored,
             List<ClusterReplicas> clusters,
+            Map<ClusterName, Long> ordinals,
             int unplaced,
             String reason,
             Instant now) {
@@ -231,20 +243,9 @@ public final class PlacementRenderer {
         List<Placement.Decision> history = prependToHistory(before, clusters, reason, now);
         ObjectNode root = stored.content().mutableCopy();
         overrideClusters(root, clusters);
-        Placement.Spec spec = Placement.read(stored.content()).spec();
-        if (template.key().type().equals(ResourceType.STATEFUL_SETS)
-                && ClusterReplicas.total(clusters) <= spec.replicas()) {
-            var all =
-                    OrdinalRange.of(StatefulSetOrdinals.start(template.content()), spec.replicas());
-            root.withObject("/spec")
-                    .set(
-                            "ordinals",
-                            Json.tree(
-                                    new TreeMap<>(
-                                            all.startsOf(
-                                                    all.split(
-                                                            clusters,
-                                                            spec.assignedOrdinals(all.start()))))));
+        root.withObject("/spec").remove("ordinals");
+        if (!ordinals.isEmpty()) {
+            root.withObject("/spec").set("ordinals", Json.tree(new TreeMap<>(ordinals)));
         }
         ObjectNode status = root.withObject("/status");
         status.put("unplaced", unplaced);
