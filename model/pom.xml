@@ -50,7 +50,6 @@
     <dependency>
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 

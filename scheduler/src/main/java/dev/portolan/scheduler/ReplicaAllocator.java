@@ -18,7 +18,9 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Assigns a workload's replicas to ranked clusters, as the policy says: Duplicate mode gives each
@@ -44,6 +46,10 @@ final class ReplicaAllocator {
     private final int replicas;
 
     private final int[] ranked;
+
+    /** The clusters in which the workload was unhealthy. */
+    private final BitSet failed;
+
     private final ReplicaAllocation allocation;
 
     /** In Duplicate mode, the replicas of clusters that get none because the quota is exhausted. */
@@ -59,6 +65,7 @@ final class ReplicaAllocator {
         this.replicas = context.request().workload().replicas();
         this.ranked = rule.avoidDisruption() ? currentClustersFirst() : ranking.ranked();
         this.allocation = new ReplicaAllocation(context.clusterCount());
+        this.failed = context.failedClusters();
     }
 
     ReplicaAllocation allocate() {
@@ -132,7 +139,7 @@ final class ReplicaAllocator {
                         .toArray();
         for (BitSet group : clusterGroups()) {
             int[] usable = Arrays.stream(fullFitFirst).filter(group::get).toArray();
-            duplicateTo(spreader.select(usable), spreader);
+            duplicateTo(withUnreplaced(spreader.select(usable), fullFitFirst), spreader);
             if (!allocation.isEmpty()) {
                 return;
             }
@@ -140,6 +147,19 @@ final class ReplicaAllocator {
         if (context.quota().maxTotal() == 0) {
             allocation.addBlockedByQuota(replicas);
         }
+    }
+
+    /** Adds the failed copies that no new one replaces, since they may yet recover. */
+    private int[] withUnreplaced(int[] selected, int[] usable) {
+        if (failed.isEmpty() || selected.length == 0) {
+            return selected;
+        }
+        return IntStream.concat(
+                        Arrays.stream(selected),
+                        Arrays.stream(usable).filter(c -> failed.get(c) && context.isAssignedTo(c)))
+                .distinct()
+                .limit(Math.max(selected.length, previousClusterCount()))
+                .toArray();
     }
 
     /** Keeps the current replicas, then gives the remaining quota to the best clusters. */
@@ -187,8 +207,27 @@ final class ReplicaAllocator {
                 spreader.divide(count, Arrays.stream(ranked).filter(group::get).toArray(), result);
     }
 
-    /** Returns the policy's cluster groups in fill order, or one group of all clusters. */
+    /**
+     * Returns the groups in fill order: the policy's without the failed clusters, and then those.
+     */
     private List<BitSet> clusterGroups() {
+        List<BitSet> groups = policyGroups();
+        return failed.isEmpty()
+                ? groups
+                : Stream.<Consumer<BitSet>>of(
+                                group -> group.andNot(failed), group -> group.and(failed))
+                        .flatMap(narrow ->
+                                groups.stream()
+                                        .map(group -> {
+                                            var part = (BitSet) group.clone();
+                                            narrow.accept(part);
+                                            return part;
+                                        }))
+                        .toList();
+    }
+
+    /** Returns the policy's cluster groups, or one group of all clusters. */
+    private List<BitSet> policyGroups() {
         return policy.clusterGroups().isEmpty()
                 ? List.of(context.fleet().allowed(ClusterAffinity.ANY))
                 : policy.clusterGroups().stream()

@@ -155,6 +155,7 @@ final class RandomPlacementScenario {
                                 podOn("c" + c),
                                 NodeConstraints.NONE,
                                 List.of(),
+                                List.of(),
                                 Optional.empty()));
             }
         }

@@ -86,7 +86,7 @@ public final class DefaultRoles {
                             WRITE,
                             ResourceType.PORTOLAN_GROUP,
                             "protectedapplications recoveryoperations"),
-                    rule(WRITE, ResourceType.PORTOLAN_GROUP, "scalingschedules"),
+                    rule(WRITE, ResourceType.PORTOLAN_GROUP, "overridepolicies scalingschedules"),
                     rule(READ + " " + WRITE, KubeFedNames.TYPES_GROUP, "federatedsecrets"),
                     rule(
                             WRITE,

@@ -100,6 +100,22 @@ final class PolicyAuthorizer {
     }
 
     /**
+     * Authorizes the write of an override policy, whose author is the last user to change its spec
+     * or to take it over.
+     */
+    Document authorizeOverrides(ObjectWrite write) {
+        if (!write.changes("spec")
+                && !(write.object().has(TAKE_OVER_PATH) && write.changes(TAKE_OVER_PATH))) {
+            return withAuthor(write.object(), write.oldObject().flatMap(PolicyAuthor::of));
+        }
+        UserIdentity caller = write.caller();
+        write.oldObject().ifPresent(old -> checkSelectors(caller, write.key(), old));
+        checkSelectors(caller, write.key(), write.object());
+        return withAuthor(
+                write.object(), Optional.of(new PolicyAuthor(caller.user(), caller.groups())));
+    }
+
+    /**
      * Returns true if the caller may use strictly more clusters than the recorded author. The
      * author then stays, so that an edit does not give the author's workloads the editor's
      * clusters.

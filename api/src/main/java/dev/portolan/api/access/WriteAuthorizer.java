@@ -7,6 +7,7 @@ import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.autoscale.ScaleTarget;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.policy.HelmMetadata;
+import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -105,6 +106,9 @@ public final class WriteAuthorizer {
         if (write.type().equals(ResourceType.ROLLOUTS)) {
             return new RolloutAuthorizer(rbacAuthorizer).authorize(write);
         }
+        if (OverridePolicy.isType(write.type())) {
+            return policyAuthorizer.authorizeOverrides(write);
+        }
         return PolicyAuthorizer.isPolicy(write.type())
                 ? policyAuthorizer.authorize(write, warnings)
                 : write.object();
@@ -131,7 +135,7 @@ public final class WriteAuthorizer {
 
     private void checkDelete(UserIdentity caller, ResourceKey key, Document object) {
         checkSystemTypeAndNamespace(caller, key);
-        if (PolicyAuthorizer.isPolicy(key.type())) {
+        if (PolicyAuthorizer.isPolicy(key.type()) || OverridePolicy.isType(key.type())) {
             policyAuthorizer.checkSelectors(caller, key, object);
         }
     }

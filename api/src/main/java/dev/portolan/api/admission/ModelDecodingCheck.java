@@ -6,6 +6,7 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementPlugin;
+import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.PolicyLimits;
 import dev.portolan.model.rebalance.Rebalance;
@@ -26,6 +27,7 @@ import dev.portolan.model.workload.ResourceInterpreter;
 
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * An admission check that decodes an object of a Portolan kind into its model record, and denies
@@ -39,6 +41,8 @@ final class ModelDecodingCheck implements AdmissionCheck {
                     Map.entry(ResourceType.MEMBER_CLUSTERS, MemberCluster::read),
                     Map.entry(ResourceType.PLACEMENT_POLICIES, PlacementPolicy::read),
                     Map.entry(ResourceType.CLUSTER_PLACEMENT_POLICIES, PlacementPolicy::read),
+                    Map.entry(ResourceType.OVERRIDE_POLICIES, OverridePolicy::read),
+                    Map.entry(ResourceType.CLUSTER_OVERRIDE_POLICIES, OverridePolicy::read),
                     Map.entry(ResourceType.PLACEMENT_QUOTAS, PolicyLimits::checkQuota),
                     Map.entry(ResourceType.PLACEMENTS, Placement::read),
                     Map.entry(ResourceType.ROLLOUTS, Rollout::read),
@@ -65,6 +69,10 @@ final class ModelDecodingCheck implements AdmissionCheck {
         }
         try {
             decoder.accept(input.object());
+            if (OverridePolicy.isType(input.kind().type()) && !input.keeps("spec")) {
+                PolicyLimits.checkOverridePolicies(
+                        Stream.concat(input.siblings(), Stream.of(input.object())).toList());
+            }
             return Review.ALLOWED;
         } catch (DocumentException e) {
             return Review.invalid(e.field().isEmpty() ? "spec" : e.field(), e.problem());

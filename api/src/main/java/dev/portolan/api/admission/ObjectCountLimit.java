@@ -12,12 +12,22 @@ import java.util.Map;
 final class ObjectCountLimit implements AdmissionCheck {
     private static final Map<ResourceType, Integer> MAX_PER_NAMESPACE =
             Map.of(
-                    ResourceType.PLACEMENT_POLICIES, 1_000,
-                    ResourceType.SCALING_SCHEDULES, 1_000,
-                    ResourceType.PLACEMENT_QUOTAS, 32,
-                    ResourceType.PROTECTED_APPLICATIONS, 100,
-                    ResourceType.RECOVERY_OPERATIONS, 1_000,
-                    ResourceType.CUSTOM_RESOURCE_DEFINITIONS, 2_000);
+                    ResourceType.PLACEMENT_POLICIES,
+                    1_000,
+                    ResourceType.SCALING_SCHEDULES,
+                    1_000,
+                    ResourceType.OVERRIDE_POLICIES,
+                    256,
+                    ResourceType.CLUSTER_OVERRIDE_POLICIES,
+                    256,
+                    ResourceType.PLACEMENT_QUOTAS,
+                    32,
+                    ResourceType.PROTECTED_APPLICATIONS,
+                    100,
+                    ResourceType.RECOVERY_OPERATIONS,
+                    1_000,
+                    ResourceType.CUSTOM_RESOURCE_DEFINITIONS,
+                    2_000);
 
     @Override
     public Review review(Input input) {

@@ -1,5 +1,7 @@
 package dev.portolan.api.admission;
 
+import dev.portolan.model.policy.OverridePolicy;
+import java.util.stream.Stream;
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.policy.PlacementPolicy;
@@ -17,8 +19,8 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /**
- * An admission check that warns if a placement policy selects no object or names a cluster that has
- * not joined. Never denies a write.
+ * An admission check that warns if a placement or override policy selects no object or names a
+ * cluster that has not joined. Never denies a write.
  */
 final class PolicyTargetWarnings implements AdmissionCheck {
     private final BiFunction<String, String, Optional<ResourceType>> typeResolver;
@@ -32,6 +34,17 @@ final class PolicyTargetWarnings implements AdmissionCheck {
 
     @Override
     public Review review(Input input) {
+        if (OverridePolicy.isType(input.kind().type())) {
+            return OverridePolicy.tryRead(input.object())
+                    .map(policy ->
+                            review(
+                                    input,
+                                    policy.display(),
+                                    policy.spec().resourceSelectors(),
+                                    policy.spec().overrides().stream()
+                                            .flatMap(rule -> Stream.concat(rule.clusters().clusterNames().stream(), rule.clusters().exclude().stream()))))
+                    .orElse(Review.ALLOWED);
+        }
         if (!input.hasType(ResourceType.PLACEMENT_POLICIES)
                 && !input.hasType(ResourceType.CLUSTER_PLACEMENT_POLICIES)) {
             return Review.ALLOWED;
@@ -43,41 +56,49 @@ final class PolicyTargetWarnings implements AdmissionCheck {
             // ModelDecodingCheck denies the write and reports the problem.
             return Review.ALLOWED;
         }
+        return review(
+                input,
+                policy.display(),
+                policy.spec().resourceSelectors(),
+                policy.spec().namedClusters().stream());
+    }
+
+    private Review review(
+            Input input,
+            String policy,
+            List<ResourceSelector> selectors,
+            Stream<ClusterName> clusters) {
         List<String> warnings = new ArrayList<>();
         // The policy of a whole namespace or release is meant to be applied before its objects.
         if (input.object().items("spec", "resourceSelectors").stream()
                         .allMatch(entry -> entry.has("kind"))
-                && policy.spec().resourceSelectors().stream()
-                        .noneMatch(selector -> matchesAnyObject(policy, selector, input))) {
+                && selectors.stream().noneMatch(selector -> matchesAnyObject( selector, input))) {
             warnings.add(
-                    policy.display()
+                    policy
                             + " selects nothing yet: no object matches spec.resourceSelectors "
-                            + policy.spec().resourceSelectors().stream()
+                            + selectors.stream()
                                     .map(PolicyTargetWarnings::describe)
                                     .collect(Collectors.joining(", ")));
         }
-        unknownClusters(policy, input)
+        unknownClusters(clusters, input)
                 .forEach(cluster ->
                         warnings.add(
-                                policy.display()
+                                policy
                                         + " names cluster \""
                                         + cluster
                                         + "\", which has not joined the federation"));
         return Review.allowedWithWarnings(warnings);
     }
 
-    private boolean matchesAnyObject(
-            PlacementPolicy policy, ResourceSelector selector, Input input) {
+    private boolean matchesAnyObject(ResourceSelector selector, Input input) {
         return typeResolver
                 .apply(selector.apiVersion(), selector.kind())
-                .map(type ->
-                        input.objectLister().list(type, policy.namespace()).stream()
-                                .anyMatch(selector::matches))
+                .map(type -> input.inNamespace(type).stream().anyMatch(selector::matches))
                 .orElse(false);
     }
 
-    private static Set<ClusterName> unknownClusters(PlacementPolicy policy, Input input) {
-        Set<ClusterName> unknown = new TreeSet<>(policy.spec().namedClusters());
+    private static Set<ClusterName> unknownClusters(Stream<ClusterName> named, Input input) {
+        Set<ClusterName> unknown = named.collect(Collectors.toCollection(TreeSet::new));
         if (!unknown.isEmpty()) {
             input.all(ResourceType.MEMBER_CLUSTERS).stream()
                     .map(Document::name)

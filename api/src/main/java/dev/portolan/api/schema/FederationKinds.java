@@ -15,6 +15,8 @@ final class FederationKinds {
                     "memberclusters",
                     "placementpolicies",
                     "clusterplacementpolicies",
+                    "overridepolicies",
+                    "clusteroverridepolicies",
                     "placementquotas",
                     "rebalances",
                     "placementplugins",

@@ -4,15 +4,30 @@ import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.api.kube.verb.VerbDispatcher;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.policy.OverridePolicies;
+import dev.portolan.model.policy.Overrides;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Write;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -23,6 +38,13 @@ final class OverrideAdmissionTest {
     private static final String ADMISSION = "/apis/admissionregistration.k8s.io/v1/";
     private static final String POLICIES =
             "/apis/portolan.dev/v1alpha1/namespaces/default/placementpolicies";
+    private static final String OVERRIDES = POLICIES.replace("placement", "override");
+    private static final String CLUSTER_OVERRIDES =
+            "/apis/portolan.dev/v1alpha1/clusteroverridepolicies";
+    private static final String CRITICAL =
+            patch("add", "/spec/template/spec/priorityClassName", "'system-node-critical'");
+    private static final String PLAIN =
+            "{'metadata':{'name':'p'},'spec':{'resourceSelectors':[{'apiVersion':'apps/v1','kind':'Deployment'}]}}";
     private static final String DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments";
     private static final String PAUSE = patch("replace", "/spec/paused", "true");
 
@@ -204,8 +226,7 @@ final class OverrideAdmissionTest {
         api.expect(201, "edda", "POST", DEPLOYMENTS, deployment("web", ""));
     }
 
-    @Test
-    void admissionPoliciesSeeTheCopiesInEitherOrderAndBehindAnotherPolicy() {
+    private void forbidHostPid() {
         api.expect(
                 201,
                 "root",
@@ -222,6 +243,11 @@ final class OverrideAdmissionTest {
                 "POST",
                 ADMISSION + "validatingadmissionpolicybindings",
                 "{'metadata':{'name':'v'},'spec':{'policyName':'v','validationActions':['Deny']}}");
+    }
+
+    @Test
+    void admissionPoliciesSeeTheCopiesInEitherOrderAndBehindAnotherPolicy() {
+        forbidHostPid();
         String escape = policy("p", patch("add", "/spec/template/spec/hostPID", "true"), "");
         api.expect(201, "edda", "POST", POLICIES, policy("first", "'args':[]", ""));
 
@@ -251,6 +277,99 @@ final class OverrideAdmissionTest {
         assertThat(api.expect(422, "edda", "POST", POLICIES, many).text("message"))
                 .contains("too many");
         api.expect(201, "root", "POST", POLICIES, many);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void theWriteThatCompletesABrokenCopyOfAnOverridePolicyIsRefused(int last) {
+        List<String> paths = List.of(POLICIES, OVERRIDES, DEPLOYMENTS);
+        List<String> bodies = List.of(PLAIN, policy("o", PAUSE, ""), deployment("web", ""));
+        for (int i : List.of((last + 1) % 3, (last + 2) % 3)) {
+            api.expect(201, "edda", "POST", paths.get(i), bodies.get(i));
+        }
+
+        assertThat(
+                        api.expect(422, "edda", "POST", paths.get(last), bodies.get(last))
+                                .text("message"))
+                .contains("override \"OverridePolicy/o/london\" fails for member lon");
+    }
+
+    @Test
+    void anOverridePolicyActsWithItsOwnAuthorsRights() {
+        grant("paul", "'create','delete'", "'overridepolicies','deployments'");
+        String tag = policy("o", "'images':[{'tag':'2'}]", "");
+        api.expect(201, "edda", "POST", DEPLOYMENTS, deployment("web", ""));
+        api.expect(201, "root", "POST", POLICIES, PLAIN);
+
+        api.expect(403, "paul", "POST", OVERRIDES, tag);
+        api.expect(403, "edda", "POST", CLUSTER_OVERRIDES, tag);
+        assertThat(
+                        api.expect(422, "edda", "POST", OVERRIDES, policy("o", CRITICAL, ""))
+                                .text("message"))
+                .contains("spec.overrides[1]", "PriorityClass");
+
+        api.expect(201, "root", "POST", CLUSTER_OVERRIDES, policy("o", CRITICAL, ""));
+        assertThat(api.expect(201, "edda", "POST", OVERRIDES, tag).text("status", "author", "user"))
+                .isEqualTo("edda");
+        api.expect(201, "edda", "POST", DEPLOYMENTS, deployment("db", ""));
+        api.expect(403, "paul", "DELETE", OVERRIDES + "/o", "");
+        assertThat(
+                        api.expect(
+                                        422,
+                                        "edda",
+                                        "POST",
+                                        POLICIES,
+                                        tag.replace("london", "ClusterOverridePolicy/o/london"))
+                                .text("message"))
+                .contains("must not contain");
+    }
+
+    @Test
+    void theOverridePoliciesOfANamespaceShareTheirLimits() {
+        String rules =
+                IntStream.range(0, 200)
+                        .mapToObj("{'name':'r%d'},"::formatted)
+                        .collect(Collectors.joining("", "'overrides':[", ""));
+        for (String name : List.of("a", "b", "c")) {
+            api.expect(
+                    name.equals("c") ? 422 : 201,
+                    "edda",
+                    "POST",
+                    OVERRIDES,
+                    policy(name, "'args':[]", "").replace("'overrides':[", rules));
+        }
+    }
+
+    @Test
+    void theCopyForAMemberThatJoinsLaterIsAdmittedBeforeItIsWritten() {
+        api.expect(201, "edda", "POST", DEPLOYMENTS, deployment("web", ""));
+        forbidHostPid();
+
+        assertThat(laterDenial("'args':[]")).isEmpty();
+        assertThat(laterDenial(CRITICAL).orElseThrow()).contains("PriorityClass");
+        assertThat(laterDenial(patch("add", "/spec/template/spec/hostPID", "true")).orElseThrow())
+                .contains("no hostPID");
+    }
+
+    private Optional<String> laterDenial(String change) {
+        api.expect(201, "edda", "POST", OVERRIDES, policy("o", change, "").replace("lon'", "ams'"));
+        Document web =
+                api.store()
+                        .list(ResourceType.DEPLOYMENTS, Namespace.NONE, ReadConsistency.LOCAL)
+                        .items()
+                        .getFirst()
+                        .content();
+        Overrides overrides =
+                OverridePolicies.in(web.namespace(), api.store()).after(Overrides.NONE, web);
+        api.expect(200, "edda", "DELETE", OVERRIDES + "/o", "");
+        return new VerbDispatcher(
+                        api.store(),
+                        List.of(),
+                        false,
+                        InstantSource.fixed(Instant.EPOCH),
+                        new Random(1))
+                .copyAdmission()
+                .denial(web, overrides, aCluster("ams").build());
     }
 
     private static String patch(String op, String path, String value) {

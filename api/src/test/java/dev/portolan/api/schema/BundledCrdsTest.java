@@ -11,6 +11,8 @@ import dev.portolan.api.schema.Schema.Scalar;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementPlugin;
+import dev.portolan.model.policy.FailoverRule;
+import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.PlacementQuota;
 import dev.portolan.model.policy.PropagationRule;
@@ -64,6 +66,7 @@ class BundledCrdsTest {
                 Arguments.of("memberclusters", "status", MemberCluster.Status.class),
                 Arguments.of("placementpolicies", "spec", PlacementPolicy.Spec.class),
                 Arguments.of("clusterplacementpolicies", "spec", PlacementPolicy.Spec.class),
+                Arguments.of("clusteroverridepolicies", "spec", OverridePolicy.Spec.class),
                 Arguments.of("placementquotas", "spec", PlacementQuota.Spec.class),
                 Arguments.of("placementquotas", "status", PlacementQuota.Status.class),
                 Arguments.of("rebalances", "spec", Rebalance.Spec.class),
@@ -176,7 +179,13 @@ class BundledCrdsTest {
         }
         if (record == PlacementPolicy.Spec.class) {
             // These parts of a policy are records of their own.
-            Map.of("propagation", PropagationRule.class, "rollout", RolloutRule.class)
+            Map.of(
+                            "propagation",
+                            PropagationRule.class,
+                            "rollout",
+                            RolloutRule.class,
+                            "failover",
+                            FailoverRule.class)
                     .forEach((name, type) -> {
                         names.add(name);
                         compare(objectSchema.field(name).orElseThrow(), type, path + "." + name);

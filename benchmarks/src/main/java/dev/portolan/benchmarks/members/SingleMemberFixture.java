@@ -13,6 +13,7 @@ import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.object.ObjectSkeleton;
+import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -86,6 +87,7 @@ final class SingleMemberFixture implements AutoCloseable {
                                 discardingEventSink()),
                         controlStore,
                         MemberWriteObserver.NONE,
+                        CopyAdmission.NONE,
                         MembersOptions.DEFAULTS,
                         new FederationUid("bench"),
                         InstantSource.system());

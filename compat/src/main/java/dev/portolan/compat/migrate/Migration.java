@@ -1,5 +1,6 @@
 package dev.portolan.compat.migrate;
 
+import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
@@ -28,7 +29,11 @@ public final class Migration {
 
     /** The kinds that others need, in the order of creation. */
     private static final List<String> FIRST_KINDS =
-            List.of("Namespace", "CustomResourceDefinition");
+            List.of(
+                    "Namespace",
+                    "CustomResourceDefinition",
+                    OverridePolicy.CLUSTER_KIND,
+                    OverridePolicy.KIND);
 
     private final NavigableSet<Finding> findings = new TreeSet<>(Finding.ORDER);
     private final Map<Identity, SourceField> sources = new LinkedHashMap<>();

@@ -5,6 +5,7 @@ import dev.portolan.api.schema.SchemaValidator;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.schema.ValidationReport;
 import dev.portolan.model.autoscale.ScalingSchedule;
+import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
@@ -83,6 +84,8 @@ final class OutputCheck {
         try {
             if (problems.isEmpty() && kind.kind().endsWith(PlacementPolicy.KIND)) {
                 var _ = PlacementPolicy.read(object);
+            } else if (problems.isEmpty() && OverridePolicy.isType(kind.type())) {
+                var _ = OverridePolicy.read(object);
             } else if (problems.isEmpty() && kind.kind().equals(ScalingSchedule.KIND)) {
                 var _ = ScalingSchedule.read(object);
             }

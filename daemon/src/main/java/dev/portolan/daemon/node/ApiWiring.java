@@ -151,7 +151,7 @@ final class ApiWiring {
                                 clock,
                                 environment.random(),
                                 new ProtocolMount(PullProtocol.PREFIX, agents::handle)));
-        core.loops().useApi(api.router(), kinds::current);
+        core.loops().useApi(api.router(), kinds::current, verbsOver(store).copyAdmission());
         return api;
     }
 

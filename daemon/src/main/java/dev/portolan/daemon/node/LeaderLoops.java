@@ -20,9 +20,13 @@ import dev.portolan.members.pull.AgentTunnels;
 import dev.portolan.members.view.MemberLink;
 import dev.portolan.members.view.ResourceMetricsReader;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.EventSink;
+import dev.portolan.model.policy.CopyAdmission;
+import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.rebalance.RebalancePreview;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
@@ -70,7 +74,8 @@ final class LeaderLoops implements AutoCloseable {
             PortolanConfig.Inventory inventory,
             RelayIdentity relayIdentity) {}
 
-    private record Api(ApiHttpHandler.Router router, Supplier<KindRegistry> kinds) {}
+    private record Api(
+            ApiHttpHandler.Router router, Supplier<KindRegistry> kinds, CopyAdmission copies) {}
 
     private final Ports ports;
     private final ControlNode control;
@@ -109,8 +114,8 @@ final class LeaderLoops implements AutoCloseable {
     }
 
     /** Supplies the API. Only the scheduler and the members runtime start before this call. */
-    void useApi(ApiHttpHandler.Router router, Supplier<KindRegistry> kinds) {
-        startedApi.complete(new Api(router, kinds));
+    void useApi(ApiHttpHandler.Router router, Supplier<KindRegistry> kinds, CopyAdmission copies) {
+        startedApi.complete(new Api(router, kinds, copies));
     }
 
     /**
@@ -147,6 +152,7 @@ final class LeaderLoops implements AutoCloseable {
     @Override
     public void close() throws InterruptedException {
         closed = true;
+        startedApi.cancel(false);
         thread.interrupt();
         thread.join();
         lifecycle.close();
@@ -172,6 +178,7 @@ final class LeaderLoops implements AutoCloseable {
                                     telemetry.controllerPorts(),
                                     ports.limitedStore(),
                                     telemetry.memberWrites(),
+                                    this::denial,
                                     environment.timing().members().withInventory(inventory),
                                     federation,
                                     environment.clock()));
@@ -191,6 +198,11 @@ final class LeaderLoops implements AutoCloseable {
                 started.completeExceptionally(e);
             }
         }
+    }
+
+    /** Waits for the API, which starts beside the members runtime. */
+    private Optional<String> denial(Document template, Overrides overrides, MemberCluster member) {
+        return startedApi.join().copies().denial(template, overrides, member);
     }
 
     private List<Controller<?>> controllers(MembersRuntime members, Api api) {

@@ -15,6 +15,7 @@ import dev.portolan.members.MembersOptions;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -59,6 +60,7 @@ class ClusterInventoryIT {
                     new ControllerRuntime.Ports(federation, leadership, sink),
                     federation,
                     MemberWriteObserver.NONE,
+                    CopyAdmission.NONE,
                     MembersOptions.DEMO,
                     new FederationUid("the-federation"),
                     InstantSource.system());

@@ -19,6 +19,7 @@ import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -136,6 +137,7 @@ class MemberViewPortsIT {
                                         federation, follower, (_, _, _, _) -> {}),
                                 federation,
                                 MemberWriteObserver.NONE,
+                                CopyAdmission.NONE,
                                 MembersOptions.DEFAULTS,
                                 new FederationUid("ours"),
                                 InstantSource.system()));

@@ -14,6 +14,7 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -103,6 +104,7 @@ class SimulatedMembersIT {
                                                         + message)),
                         federation,
                         MemberWriteObserver.NONE,
+                        CopyAdmission.NONE,
                         options,
                         new FederationUid("the-federation"),
                         InstantSource.system());

@@ -158,7 +158,7 @@ public final class OverrideTarget {
             // The reason may quote a value, and the readers of a Placement may not read Secrets.
             throw new OverrideException(
                     "valueExpression failed"
-                            + (isCore(copy, "Secret") ? "" : " with \"" + e.getMessage() + "\"")
+                            + (isSecret() ? "" : " with \"" + e.getMessage() + "\"")
                             + ": "
                             + expression.text());
         }
@@ -171,6 +171,10 @@ public final class OverrideTarget {
         } catch (CelException.BudgetExceeded e) {
             throw tooCostly();
         }
+    }
+
+    boolean isSecret() {
+        return isCore(copy, "Secret");
     }
 
     private static boolean isCore(JsonNode object, String kind) {

@@ -42,15 +42,7 @@ public record PatchOperation(
                     "an operation needs a path and an op: add, remove, replace, move, copy or"
                             + " test");
         }
-        value = value == null ? Optional.empty() : value.filter(node -> !node.isNull());
-        int values = (value.isPresent() ? 1 : 0) + (valueExpression.isPresent() ? 1 : 0);
-        if (values != (WITH_VALUE.contains(op) ? 1 : 0)) {
-            throw new IllegalArgumentException(
-                    op
-                            + (WITH_VALUE.contains(op)
-                                    ? " needs either value or valueExpression"
-                                    : " takes no value"));
-        }
+        value = checkValue(op, value, valueExpression);
         if (from.isPresent() != WITH_SOURCE.contains(op)) {
             throw new IllegalArgumentException(
                     op + (from.isEmpty() ? " needs" : " takes no") + " from");
@@ -60,7 +52,23 @@ public record PatchOperation(
         writtenPaths(op, path, from).forEach(PatchOperation::checkWritable);
     }
 
-    private static void checkSyntax(String pointer) {
+    /** Returns the literal value, if the operation has as many values as it needs. */
+    static Optional<JsonNode> checkValue(
+            String op, Optional<JsonNode> value, Optional<ValueExpression> expression) {
+        Optional<JsonNode> literal =
+                value == null ? Optional.empty() : value.filter(node -> !node.isNull());
+        int values = (literal.isPresent() ? 1 : 0) + (expression.isPresent() ? 1 : 0);
+        if (values != (WITH_VALUE.contains(op) ? 1 : 0)) {
+            throw new IllegalArgumentException(
+                    op
+                            + (WITH_VALUE.contains(op)
+                                    ? " needs either value or valueExpression"
+                                    : " takes no value"));
+        }
+        return literal;
+    }
+
+    static void checkSyntax(String pointer) {
         if (!pointer.isEmpty() && !pointer.startsWith("/")) {
             throw new IllegalArgumentException("the path \"" + pointer + "\" must begin with /");
         }
@@ -70,7 +78,7 @@ public record PatchOperation(
         }
     }
 
-    private static void checkWritable(String pointer) {
+    static void checkWritable(String pointer) {
         if (METADATA_ENTRY.matcher(pointer).matches()) {
             MetadataOverride.checkKey(JsonPointer.compile(pointer).last().getMatchingProperty());
         } else if (FIXED.matcher(pointer).matches() && !METADATA_MAP.matcher(pointer).matches()) {

@@ -29,10 +29,8 @@ public final class JsonPatch {
      *
      * @throws PatchException if the operation fails, which may leave {@code target} half changed
      */
-    public static void applyInPlace(ObjectNode target, JsonNode operation) {
-        if (!(applyOperation(target, operation, new JsonTreeLimits()) instanceof ObjectNode)) {
-            throw PatchException.notApplicable("the result of the patch must be an object");
-        }
+    public static void applyInPlace(JsonNode target, JsonNode operation) {
+        var _ = applyOperation(target, operation, new JsonTreeLimits());
     }
 
     private static ObjectNode applyAll(ObjectNode target, JsonNode operations) {

@@ -191,6 +191,8 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
      * @param opinions the responses of placement plugins at the time of the decision
      * @param retainedVolumes for each cluster that holds the volumes of more replicas than it is
      *     assigned now, the number of replicas with volumes
+     * @param unhealthy the members in which the workload has had no ready replica, if its policy
+     *     asks for failover
      */
     @RecordBuilder
     public record Status(
@@ -204,12 +206,13 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             List<ClusterReplicas> nominated,
             int preempted,
             List<PluginResponse> opinions,
-            List<ClusterReplicas> retainedVolumes)
+            List<ClusterReplicas> retainedVolumes,
+            List<UnhealthyMember> unhealthy)
             implements PlacementStatusBuilder.With {
         public static final Status EMPTY =
                 new Status(
                         List.of(), 0, "", List.of(), Map.of(), List.of(), List.of(), List.of(), 0,
-                        List.of(), List.of());
+                        List.of(), List.of(), List.of());
         public static final int MAX_HISTORY_ENTRIES = 10;
 
         public Status {
@@ -221,6 +224,15 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             nominated = List.copyOf(nominated);
             opinions = List.copyOf(opinions);
             retainedVolumes = List.copyOf(retainedVolumes);
+            unhealthy = List.copyOf(unhealthy);
+        }
+
+        /** Returns the members that the workload avoids, because it was unhealthy there. */
+        public List<ClusterName> failedMembers() {
+            return unhealthy.stream()
+                    .filter(UnhealthyMember::failed)
+                    .map(UnhealthyMember::cluster)
+                    .toList();
         }
     }
 

@@ -95,4 +95,17 @@ public record PlacementRequest(
         return workload.isPinnedToVolumes(policy)
                 && volumes.stream().noneMatch(VolumeLocation::primary);
     }
+
+    /**
+     * Returns the members to use last, because the workload was unhealthy there. Volumes come
+     * first.
+     */
+    public List<ClusterName> failedMembers() {
+        return current.filter(placement ->
+                        !placement.status().unhealthy().isEmpty()
+                                && volumes.isEmpty()
+                                && !mustStayWithVolumes())
+                .map(placement -> placement.status().failedMembers())
+                .orElse(List.of());
+    }
 }

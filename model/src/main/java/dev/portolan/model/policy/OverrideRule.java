@@ -1,6 +1,7 @@
 package dev.portolan.model.policy;
 
 import dev.portolan.model.override.ArgsOverride;
+import dev.portolan.model.override.EmbeddedOverride;
 import dev.portolan.model.override.EnvOverride;
 import dev.portolan.model.override.ImageOverride;
 import dev.portolan.model.override.MetadataOverride;
@@ -10,6 +11,8 @@ import dev.portolan.model.override.ValueExpression;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.LabelSyntax;
+
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 import java.util.HashSet;
 import java.util.List;
@@ -24,6 +27,7 @@ import java.util.stream.Stream;
  * @param resourceSelectors the objects to change, among those that the policy places and their
  *     dependencies; empty for the objects that the policy places
  */
+@RecordBuilder
 public record OverrideRule(
         String name,
         ClusterAffinity clusters,
@@ -33,7 +37,9 @@ public record OverrideRule(
         List<ArgsOverride> args,
         MetadataOverride labels,
         MetadataOverride annotations,
-        List<PatchOperation> jsonPatch) {
+        List<EmbeddedOverride> embedded,
+        List<PatchOperation> jsonPatch)
+        implements OverrideRuleBuilder.With {
     private static final String REPLICAS = "/spec/replicas";
 
     public OverrideRule {
@@ -42,11 +48,16 @@ public record OverrideRule(
         }
         clusters = clusters == null ? ClusterAffinity.ANY : clusters;
         resourceSelectors = List.copyOf(resourceSelectors);
+        if (!resourceSelectors.stream().allMatch(ResourceSelector::hasKind)) {
+            throw new IllegalArgumentException(
+                    "each of a rule's resourceSelectors needs apiVersion and kind");
+        }
         images = List.copyOf(images);
         env = List.copyOf(env);
         args = List.copyOf(args);
         labels = labels == null ? MetadataOverride.NONE : labels;
         annotations = annotations == null ? MetadataOverride.NONE : annotations;
+        embedded = List.copyOf(embedded);
         jsonPatch = List.copyOf(jsonPatch);
         for (String value : labels.set().values()) {
             if (!LabelSyntax.isValue(value)) {
@@ -55,7 +66,7 @@ public record OverrideRule(
         }
     }
 
-    /** Rejects repeated names, and replica counts that contradict a division. */
+    /** Rejects repeated and reserved names, and replica counts that contradict a division. */
     static void checkTogether(List<OverrideRule> rules, ReplicaRule.Mode mode) {
         Set<String> names = new HashSet<>();
         for (int i = 0; i < rules.size(); i++) {
@@ -64,6 +75,12 @@ public record OverrideRule(
             if (!names.add(rule.name)) {
                 throw new DocumentException(
                         field + ".name", "another override is already named " + rule.name);
+            }
+            // Authors are recorded by rule name, so such a rule could borrow another author's
+            // rights.
+            if (rule.name.contains(OverridePolicy.KIND + "/")) {
+                throw new DocumentException(
+                        field + ".name", "must not contain " + OverridePolicy.KIND + "/");
             }
             if (mode == ReplicaRule.Mode.Divide && rule.writtenPaths().anyMatch(REPLICAS::equals)) {
                 throw new DocumentException(
@@ -89,16 +106,21 @@ public record OverrideRule(
                 .toList();
     }
 
-    /** Returns the JSON pointers that the patch writes. */
+    /** Returns the JSON pointers that the patches write. */
     Stream<String> writtenPaths() {
-        return jsonPatch.stream().flatMap(operation -> operation.writtenPaths().stream());
+        return Stream.concat(
+                embedded.stream().map(EmbeddedOverride::path),
+                jsonPatch.stream().flatMap(operation -> operation.writtenPaths().stream()));
     }
 
     boolean readsMember() {
-        return Stream.concat(
+        return Stream.of(
                         env.stream().map(EnvOverride::valueExpression),
+                        embedded.stream()
+                                .flatMap(change -> change.patch().stream())
+                                .map(EmbeddedOverride.Operation::valueExpression),
                         jsonPatch.stream().map(PatchOperation::valueExpression))
-                .flatMap(Optional::stream)
+                .flatMap(expressions -> expressions.flatMap(Optional::stream))
                 .anyMatch(ValueExpression::readsMember);
     }
 
@@ -108,6 +130,7 @@ public record OverrideRule(
         args.forEach(change -> change.applyTo(target));
         labels.applyTo(target, "labels");
         annotations.applyTo(target, "annotations");
+        embedded.forEach(change -> change.applyTo(target));
         jsonPatch.forEach(change -> change.applyTo(target));
     }
 }

@@ -3,7 +3,10 @@ package dev.portolan.model.policy;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Maps;
 
+import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.override.MemberVariables;
 import dev.portolan.model.override.OverrideException;
@@ -12,9 +15,13 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -26,11 +33,15 @@ import java.util.stream.Stream;
  * }
  *
  * @param unknown true while the policy that placed the object is gone or no longer selects it
+ * @param authors the users with whose permissions the rules act, by rule name; without
+ *     administrators
  */
 public record Overrides(
-        List<OverrideRule> rules, @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean unknown) {
+        List<OverrideRule> rules,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean unknown,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, PolicyAuthor> authors) {
     public static final Overrides NONE = new Overrides(List.of());
-    public static final Overrides UNKNOWN = new Overrides(List.of(), true);
+    public static final Overrides UNKNOWN = new Overrides(List.of(), true, Map.of());
 
     /** The problem of a copy with a claim, if its template has none that would pin it. */
     public static final String UNPINNED_CLAIM =
@@ -53,12 +64,16 @@ public record Overrides(
     private static final Pattern REPLICAS_PATH =
             Pattern.compile("/spec(/jobTemplate(/spec)?)?(/replicas|/parallelism|/completions)?");
 
+    /** The most text that the budget of one copy lets {@code embedded} parse. */
+    private static final long MAX_EMBEDDED_BYTES = 200_000;
+
     public Overrides {
         rules = List.copyOf(rules);
+        authors = ImmutableSortedMap.copyOf(authors);
     }
 
     public Overrides(List<OverrideRule> rules) {
-        this(rules, false);
+        this(rules, false, Map.of());
     }
 
     /**
@@ -73,6 +88,15 @@ public record Overrides(
 
         public Variant {
             rules = List.copyOf(rules);
+        }
+
+        /** Returns the name of the rule to blame for the copy as a whole. There must be a rule. */
+        public String lastPatchingRule() {
+            return rules.reversed().stream()
+                    .filter(rule -> !rule.jsonPatch().isEmpty())
+                    .findFirst()
+                    .orElse(rules.getLast())
+                    .name();
         }
     }
 
@@ -93,8 +117,12 @@ public record Overrides(
 
     /** Returns the rules for an object that the policy places. */
     public static Overrides forPlaced(PlacementPolicy policy, Document object) {
+        return forSelected(policy.spec().overrides(), object);
+    }
+
+    static Overrides forSelected(List<OverrideRule> rules, Document object) {
         return of(
-                policy.spec().overrides().stream()
+                rules.stream()
                         .filter(rule -> rule.resourceSelectors().isEmpty() || rule.names(object)));
     }
 
@@ -106,6 +134,47 @@ public record Overrides(
     private static Overrides of(Stream<OverrideRule> rules) {
         List<OverrideRule> list = rules.toList();
         return list.isEmpty() ? NONE : new Overrides(list);
+    }
+
+    /** Returns the rules of several policies, one after the other. */
+    public static Overrides concat(List<Overrides> parts) {
+        Map<String, PolicyAuthor> authors = new HashMap<>();
+        parts.forEach(part -> authors.putAll(part.authors));
+        return new Overrides(
+                parts.stream().flatMap(part -> part.rules.stream()).toList(), false, authors);
+    }
+
+    /** Returns the same rules with one author. */
+    public Overrides writtenBy(Optional<PolicyAuthor> author) {
+        Map<String, PolicyAuthor> byRule = new HashMap<>();
+        author.filter(user -> !user.inAdministratorsGroup())
+                .ifPresent(user -> rules.forEach(rule -> byRule.put(rule.name(), user)));
+        return new Overrides(rules, unknown, byRule);
+    }
+
+    /** Returns some of the rules, with their authors. */
+    public Overrides only(List<OverrideRule> some) {
+        Set<String> names = some.stream().map(OverrideRule::name).collect(Collectors.toSet());
+        return new Overrides(some, unknown, Maps.filterKeys(authors, names::contains));
+    }
+
+    /** Returns the positions of a variant's rules. Unlike names, they are unique over policies. */
+    public List<Integer> positionsOf(Variant variant) {
+        List<Integer> positions = new ArrayList<>();
+        for (int i = 0; i < rules.size() && positions.size() < variant.rules().size(); i++) {
+            if (rules.get(i).equals(variant.rules().get(positions.size()))) {
+                positions.add(i);
+            }
+        }
+        return positions;
+    }
+
+    /** Returns the work of making one copy, as the bytes that are copied or parsed. */
+    public long bytesPerCopy(Document template) {
+        return template.weight()
+                + (rules.stream().allMatch(rule -> rule.embedded().isEmpty())
+                        ? 0
+                        : MAX_EMBEDDED_BYTES);
     }
 
     /** Returns true if there is at least one rule. */

@@ -183,6 +183,7 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
         OverrideRule.checkTogether(policy.spec().overrides(), policy.spec().replicas().mode());
         var _ = PropagationRule.read(document);
         var _ = RolloutRule.read(document);
+        var _ = FailoverRule.read(document);
         PolicyLimits.checkCost(PolicyLimits.expressionCost(policy.spec()));
         return policy;
     }

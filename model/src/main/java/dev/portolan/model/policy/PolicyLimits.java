@@ -22,6 +22,8 @@ public final class PolicyLimits {
     private static final int MAX_CEL_CHARACTERS = 4_000;
     private static final int MAX_OVERRIDE_BYTES = 128 * 1024;
     private static final int MAX_VALUE_EXPRESSIONS = 64;
+    private static final int MAX_RULES_PER_SCOPE = 512;
+    private static final int MAX_OVERRIDE_POLICY_BYTES_PER_SCOPE = 512 * 1024;
 
     /** The lists whose entries cost more than a comparison, by their path below {@code spec}. */
     private static final Map<String, Integer> MAX_ENTRIES =
@@ -58,7 +60,38 @@ public final class PolicyLimits {
                 + cost(spec.clusterGroups().stream().map(ClusterGroup::clusterAffinity))
                 + cost(spec.replicas().weights().stream().map(ReplicaRule.Weight::clusters))
                 + cost(spec.replicas().limits().stream().map(ReplicaRule.Limit::clusters))
-                + cost(spec.overrides().stream().map(OverrideRule::clusters));
+                + selectorCost(spec.overrides());
+    }
+
+    /** Returns the estimated cost of the rules' cluster selectors for one cluster. */
+    public static long selectorCost(List<OverrideRule> rules) {
+        return cost(rules.stream().map(OverrideRule::clusters));
+    }
+
+    /**
+     * Checks the override policies of one namespace, or the cluster-wide ones. All of them may
+     * select the same object, so they share their limits.
+     *
+     * @throws DocumentException if they exceed a limit together
+     */
+    public static void checkOverridePolicies(List<Document> policies) {
+        String scope = " together with the other override policies of its scope";
+        List<OverrideRule> rules =
+                policies.stream()
+                        .flatMap(policy -> OverridePolicy.tryRead(policy).stream())
+                        .flatMap(policy -> policy.spec().overrides().stream())
+                        .toList();
+        SizeLimit.require("spec.overrides", rules.size(), MAX_RULES_PER_SCOPE, "rules" + scope);
+        SizeLimit.require(
+                "spec",
+                policies.stream().mapToLong(policy -> policy.at("spec").toString().length()).sum(),
+                MAX_OVERRIDE_POLICY_BYTES_PER_SCOPE,
+                "bytes" + scope);
+        SizeLimit.require(
+                "spec.overrides",
+                selectorCost(rules),
+                ClusterExpression.MAX_COST,
+                "units of estimated cost in celExpressions" + scope);
     }
 
     /**

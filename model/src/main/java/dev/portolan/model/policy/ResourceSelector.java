@@ -102,9 +102,9 @@ public record ResourceSelector(
         if (!namespace.orElse(own).equals(own)) {
             throw new DocumentException(
                     FIELD,
-                    "a PlacementPolicy selects only in its own namespace, "
+                    "a namespaced policy selects only in its own namespace, "
                             + own
-                            + "; use a ClusterPlacementPolicy for other namespaces");
+                            + "; use a cluster-wide one for other namespaces");
         }
         return (helmRelease.isPresent() ? withNamespace(Optional.of(own)) : this).byKind();
     }

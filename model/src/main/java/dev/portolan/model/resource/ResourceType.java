@@ -72,6 +72,10 @@ public record ResourceType(String group, String plural) implements Comparable<Re
             new ResourceType(PORTOLAN_GROUP, "placementpolicies");
     public static final ResourceType CLUSTER_PLACEMENT_POLICIES =
             new ResourceType(PORTOLAN_GROUP, "clusterplacementpolicies");
+    public static final ResourceType OVERRIDE_POLICIES =
+            new ResourceType(PORTOLAN_GROUP, "overridepolicies");
+    public static final ResourceType CLUSTER_OVERRIDE_POLICIES =
+            new ResourceType(PORTOLAN_GROUP, "clusteroverridepolicies");
     public static final ResourceType PLACEMENT_QUOTAS =
             new ResourceType(PORTOLAN_GROUP, "placementquotas");
     public static final ResourceType REBALANCES = new ResourceType(PORTOLAN_GROUP, "rebalances");

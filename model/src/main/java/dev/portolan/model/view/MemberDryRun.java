@@ -14,6 +14,7 @@ public interface MemberDryRun {
     /**
      * Returns the member's refusal and warnings; empty if it would accept the copy. Blocks.
      *
+     * @param overrides the rules of the placement policy
      * @param share the member, and the replicas that it would get
      * @throws MemberException if the member is unreachable
      */

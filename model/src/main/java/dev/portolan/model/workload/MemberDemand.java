@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The pods that a workload asks for in one member, after its policy's overrides.
+ * The pods that a workload asks for in one member, after overrides.
  *
  * @param replicas the count that applies if the policy duplicates the workload
  * @param request the resource requests of one pod
@@ -22,10 +22,12 @@ public record MemberDemand(
         int replicas,
         ResourceVector request,
         NodeConstraints nodeConstraints,
+        List<VolumeRequirement> volumes,
         List<ResourceKey> addedDependencies,
         Optional<String> failure)
         implements MemberDemandBuilder.With {
     public MemberDemand {
+        volumes = List.copyOf(volumes);
         addedDependencies = List.copyOf(addedDependencies);
     }
 
@@ -35,6 +37,7 @@ public record MemberDemand(
                 workload.replicas(),
                 workload.request(),
                 workload.nodeConstraints(),
+                workload.volumes(),
                 List.of(),
                 Optional.empty());
     }
@@ -46,6 +49,7 @@ public record MemberDemand(
                 copy.replicas(),
                 copy.request(),
                 copy.nodeConstraints(),
+                copy.volumes(),
                 copy.dependencies().stream().filter(key -> !common.contains(key)).toList(),
                 Optional.empty());
     }
@@ -56,6 +60,11 @@ public record MemberDemand(
      */
     public static MemberDemand failed(int replicas, ResourceVector request, String failure) {
         return new MemberDemand(
-                replicas, request, NodeConstraints.NONE, List.of(), Optional.of(failure));
+                replicas,
+                request,
+                NodeConstraints.NONE,
+                List.of(),
+                List.of(),
+                Optional.of(failure));
     }
 }

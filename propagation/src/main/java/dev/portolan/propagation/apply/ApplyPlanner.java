@@ -7,7 +7,9 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.connect.Placeholders;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.policy.OverrideResult;
+import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -24,7 +26,7 @@ import java.util.stream.Stream;
 
 /**
  * Compares the desired state of one object with its copy in a member cluster, and plans an apply or
- * a delete. Deterministic; an instance makes one plan.
+ * a delete. Deterministic but for the {@link CopyAdmission}; an instance makes one plan.
  *
  * <p>A <i>template</i> is an object in the control cluster, a <i>copy</i> is its counterpart in the
  * member, and a <i>share</i> is the number of replicas assigned to the member. <i>Derived</i>
@@ -53,6 +55,7 @@ final class ApplyPlanner {
 
     private final FederationUid federation;
     private final OverrideBudget budget;
+    private final CopyAdmission admission;
     private final Input input;
     private final ResourceKey key;
     private final ApplyContext context;
@@ -65,9 +68,11 @@ final class ApplyPlanner {
     private Optional<Set<String>> newDriftBaseline = Optional.empty();
     private final Set<DependencyHold> holds = EnumSet.noneOf(DependencyHold.class);
 
-    ApplyPlanner(FederationUid federation, OverrideBudget budget, Input input) {
+    ApplyPlanner(
+            FederationUid federation, OverrideBudget budget, CopyAdmission admission, Input input) {
         this.federation = federation;
         this.budget = budget;
+        this.admission = admission;
         this.input = input;
         key = input.key();
         context = input.context();
@@ -195,12 +200,55 @@ final class ApplyPlanner {
                         .orElse(desired);
         try {
             applyIfChanged(render(numbered, manifestReplicas));
+            if (apply.isPresent()
+                    && context.desiredState()
+                            .byKey()
+                            .find(key)
+                            .filter(newest ->
+                                    PodLimits.outgrowsReservation(newest, context.cluster(), live))
+                            .isPresent()) {
+                holds.add(DependencyHold.OVERRIDE_FAILS);
+                waitFor(PodLimits.UNRESERVED);
+                keepLastCopy(desired, replicas);
+            } else if (apply.isPresent() && desired.overrides().hasRules()) {
+                admit(numbered, apply.get().body());
+            }
         } catch (OverrideFailure e) {
-            apply =
-                    live.flatMap(copy ->
-                            LastCopyRule.plan(desired, replicas, copy, context, federation));
+            keepLastCopy(desired, replicas);
             throw e;
         }
+    }
+
+    private void keepLastCopy(DesiredObject desired, int replicas) {
+        apply =
+                live.flatMap(
+                        copy -> LastCopyRule.plan(desired, replicas, copy, context, federation));
+    }
+
+    /** Repeats the checks of a write, which knew only the members and policies of its time. */
+    private void admit(DesiredObject desired, Document manifest) {
+        Overrides.Variant variant = desired.overrides().variantFor(context.cluster());
+        Overrides overrides = desired.overrides().only(variant.rules());
+        Optional<String> denial = Optional.empty();
+        if (overrides.hasRules() && PodLimits.addsUnpinnedClaim(desired, manifest)) {
+            denial = Optional.of(Overrides.UNPINNED_CLAIM);
+        } else if (!overrides.authors().isEmpty()
+                && live.filter(copy -> isMadeFrom(desired, copy)).isEmpty()) {
+            denial = admission.denial(desired.template().content(), overrides, context.cluster());
+        }
+        if (denial.isPresent()) {
+            throw new OverrideFailure(
+                    new OverrideResult.Failed(
+                            variant.lastPatchingRule(), context.member(), denial.get()));
+        }
+    }
+
+    /** Returns true if the copy needs at most another replica count, or a repair. */
+    private boolean isMadeFrom(DesiredObject desired, Document copy) {
+        return ManagedMetadata.contentDigest(copy)
+                .equals(
+                        ManagedMetadata.contentDigest(
+                                render(desired, ManagedMetadata.share(copy).orElse(0))));
     }
 
     private Document render(DesiredObject desired, int replicas) {

@@ -3,6 +3,7 @@ package dev.portolan.propagation.apply;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.MembersOptions;
+import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.ResourceKey;
@@ -21,18 +22,21 @@ import java.util.stream.Stream;
 /**
  * Advances the {@link CopyState} of the objects in one member. It adds backoff to each plan, and
  * remembers recent writes so that a lagging informer cache does not cause them to be repeated. No
- * I/O; thread-safe.
+ * I/O but that of the {@link CopyAdmission}; thread-safe.
  */
 public final class ApplyStateMachine {
     private static final Duration MAX_WATCH_LAG = Duration.ofSeconds(5);
 
     private final FederationUid federation;
     private final MembersOptions options;
+    private final CopyAdmission admission;
     private final OverrideBudget budget = new OverrideBudget();
 
-    public ApplyStateMachine(FederationUid federation, MembersOptions options) {
+    public ApplyStateMachine(
+            FederationUid federation, MembersOptions options, CopyAdmission admission) {
         this.federation = federation;
         this.options = options;
+        this.admission = admission;
     }
 
     /**
@@ -82,7 +86,9 @@ public final class ApplyStateMachine {
                         .orElse(observed);
         var input = new ApplyPlanner.Input(key, context, state.driftBaseline(), namespaceHolds);
         CopyPlan plan =
-                new ControlledPlanner(input, new ApplyPlanner(federation, budget, input).plan())
+                new ControlledPlanner(
+                                input,
+                                new ApplyPlanner(federation, budget, admission, input).plan())
                         .revise();
 
         // An empty baseline makes later differences drift, even if they look like a dropped zero

@@ -7,7 +7,10 @@ package dev.portolan.propagation.apply;
 public enum DependencyHold {
     /** A workload runs on until its replicas in other members are ready. */
     DRAINING,
-    /** An override fails, so the copy may need what only its former overrides refer to. */
+    /**
+     * An override fails or waits for a quota, so the copy may need what only its former overrides
+     * refer to.
+     */
     OVERRIDE_FAILS,
     /** A suspended copy may use what its template no longer names. */
     SUSPENDED

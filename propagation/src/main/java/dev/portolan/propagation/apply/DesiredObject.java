@@ -52,6 +52,7 @@ public record DesiredObject(
         Map<String, String> substituteClasses,
         Optional<CustomWorkload> custom,
         Overrides overrides,
+        PodLimits limits,
         ContentPins pins,
         Map<ClusterName, Long> ordinals)
         implements DesiredObjectBuilder.With {
@@ -90,6 +91,7 @@ public record DesiredObject(
                 Map.of(),
                 Optional.empty(),
                 Overrides.NONE,
+                PodLimits.DEFAULT,
                 ContentPins.NONE,
                 Map.of());
     }
@@ -178,6 +180,12 @@ public record DesiredObject(
         return custom.isPresent() || isWorkload(key().type());
     }
 
+    /** Returns true if the copies have a replica count. */
+    public boolean isScalable() {
+        return SCALABLE_TYPES.contains(key().type())
+                || interpreter().filter(WorkloadInterpreter::isScalable).isPresent();
+    }
+
     /** Returns true for a workload whose changes reach its members in waves. */
     public boolean isStagedWorkload() {
         return isWorkload() && !pins.equals(ContentPins.NONE);
@@ -231,8 +239,7 @@ public record DesiredObject(
     }
 
     private void putShare(ObjectNode root, int replicas) {
-        if (SCALABLE_TYPES.contains(key().type())
-                || interpreter().filter(WorkloadInterpreter::isScalable).isPresent()) {
+        if (isScalable()) {
             interpreter()
                     .ifPresentOrElse(
                             interpreter -> interpreter.putReplicas(root, replicas),

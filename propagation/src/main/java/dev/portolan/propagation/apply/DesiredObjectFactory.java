@@ -5,6 +5,7 @@ import com.google.common.collect.MultimapBuilder;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.policy.OverridePolicies;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -30,17 +32,22 @@ import java.util.function.Predicate;
  * rollout. Pure.
  *
  * @param objects looks up the stored objects
+ * @param lister lists the stored objects of a type in a namespace
  * @param protections returns the protection of a workload
  * @param drillMembers returns the members that run a drill of a Placement, or in a Namespace. They
  *     get the workload's configuration, and the Namespace, whose labels set the pod security level.
  */
 public record DesiredObjectFactory(
         Function<ResourceKey, Optional<StoredObject>> objects,
+        BiFunction<ResourceType, Namespace, List<Document>> lister,
         Function<ResourceKey, Optional<VolumeProtection>> protections,
         Function<ResourceKey, Set<ClusterName>> drillMembers) {
-    /** Creates a builder for a federation without protected applications. */
+    /**
+     * Creates a builder for a federation without protected applications, override policies and
+     * quotas.
+     */
     public DesiredObjectFactory(Function<ResourceKey, Optional<StoredObject>> objects) {
-        this(objects, _ -> Optional.empty(), _ -> Set.of());
+        this(objects, (_, _) -> List.of(), _ -> Optional.empty(), _ -> Set.of());
     }
 
     /** Builds all objects of some Placements, as if there were no others. */
@@ -71,9 +78,14 @@ public record DesiredObjectFactory(
                 .flatMap(template -> assign(template, users))
                 .map(desired -> interpret(desired, users))
                 .map(desired -> protect(desired, users))
+                .map(desired -> limit(desired, users))
                 .map(desired ->
                         desired.withOverrides(
-                                PolicyOverrides.of(desired.template(), users, objects)));
+                                OverridePolicies.in(key.namespace(), lister)
+                                        .after(
+                                                PolicyOverrides.of(
+                                                        desired.template(), users, objects),
+                                                desired.template().content())));
     }
 
     private Optional<DesiredObject> assign(StoredObject template, List<PlacedWorkload> users) {
@@ -151,6 +163,22 @@ public record DesiredObjectFactory(
                 key -> objects.apply(key).map(StoredObject::content);
         return contents.apply(CustomKind.definitionKey(type))
                 .flatMap(definition -> CustomKind.of(definition, contents).interpreter());
+    }
+
+    private DesiredObject limit(DesiredObject desired, List<PlacedWorkload> users) {
+        return users.stream()
+                .filter(user -> user.workload().equals(desired.key()))
+                .map(PlacedWorkload::placement)
+                .filter(placement -> placement.spec().request().pods() > 0)
+                .findAny()
+                .map(placement ->
+                        PodLimits.of(
+                                placement.spec(),
+                                placement.policyKey().flatMap(objects),
+                                !lister.apply(ResourceType.PLACEMENT_QUOTAS, placement.namespace())
+                                        .isEmpty()))
+                .map(desired::withLimits)
+                .orElse(desired);
     }
 
     private DesiredObject protect(DesiredObject desired, List<PlacedWorkload> users) {

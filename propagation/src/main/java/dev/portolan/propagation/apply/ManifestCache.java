@@ -3,7 +3,6 @@ package dev.portolan.propagation.apply;
 import dev.portolan.members.FederationUid;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.override.MemberVariables;
-import dev.portolan.model.policy.OverrideRule;
 import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.resource.Document;
 
@@ -31,7 +30,7 @@ public final class ManifestCache {
             String gateImage,
             int replicas,
             Optional<Long> firstOrdinal,
-            List<String> overrideNames,
+            List<Integer> overrideRules,
             Optional<MemberVariables> overrideVariables) {}
 
     /**
@@ -61,7 +60,7 @@ public final class ManifestCache {
                         desired.isProtected() ? member.spec().volumeGateImage() : "",
                         replicas,
                         Optional.ofNullable(desired.ordinals().get(member.name())),
-                        variant.rules().stream().map(OverrideRule::name).toList(),
+                        desired.overrides().positionsOf(variant),
                         variant.member());
         Map<Inputs, Rendered> manifests =
                 desired.template()

@@ -1,6 +1,6 @@
 package dev.portolan.propagation.apply;
 
-import dev.portolan.model.policy.OverrideRule;
+import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
@@ -9,14 +9,16 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Finds the override rules that select an object. Pure.
+ * Finds the rules of placement policies that select an object. Pure.
  *
  * <p>Several policies can reach one object through the workloads that depend on it. Their rules
  * apply in reverse order of precedence, and those of the policy that places the object itself come
@@ -33,6 +35,7 @@ final class PolicyOverrides {
             StoredObject template,
             List<PlacedWorkload> users,
             Function<ResourceKey, Optional<StoredObject>> objects) {
+        Map<String, Optional<PolicyAuthor>> authors = new HashMap<>();
         Optional<PlacementPolicy> own = Optional.empty();
         Set<PlacementPolicy> reaching = new TreeSet<>(PlacementPolicy.PRECEDENCE.reversed());
         for (PlacedWorkload user : users) {
@@ -52,6 +55,9 @@ final class PolicyOverrides {
                             .isPresent()) {
                 return Overrides.UNKNOWN;
             }
+            policy.ifPresent(found ->
+                    authors.computeIfAbsent(
+                            found.display(), _ -> PolicyAuthor.of(stored.get().content())));
             if (user.workload().equals(template.key())) {
                 own = policy;
             } else {
@@ -61,10 +67,15 @@ final class PolicyOverrides {
         own.ifPresent(
                 placing -> reaching.removeIf(policy -> policy.display().equals(placing.display())));
         Document content = template.content();
-        List<OverrideRule> rules = new ArrayList<>();
-        reaching.forEach(policy -> rules.addAll(Overrides.forDependency(policy, content).rules()));
-        own.ifPresent(policy -> rules.addAll(Overrides.forPlaced(policy, content).rules()));
-        return new Overrides(List.copyOf(rules));
+        Function<PlacementPolicy, Optional<PolicyAuthor>> author =
+                policy -> authors.getOrDefault(policy.display(), Optional.empty());
+        List<Overrides> parts = new ArrayList<>();
+        reaching.forEach(policy ->
+                parts.add(
+                        Overrides.forDependency(policy, content).writtenBy(author.apply(policy))));
+        own.ifPresent(policy ->
+                parts.add(Overrides.forPlaced(policy, content).writtenBy(author.apply(policy))));
+        return parts.isEmpty() ? Overrides.NONE : Overrides.concat(parts);
     }
 
     private static boolean hasDropped(PlacementPolicy policy, Optional<StoredObject> workload) {

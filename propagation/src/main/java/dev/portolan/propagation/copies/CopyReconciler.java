@@ -7,6 +7,7 @@ import com.google.common.collect.Sets;
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore.Subscription;
 import dev.portolan.propagation.apply.ApplyContext;
@@ -36,6 +37,7 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
 
     private final LeaderContext leader;
     private final CopyWriter writer;
+    private final CopyAdmission admission;
     private final Function<Consumer<ClusterName>, Subscription> connections;
     private final CopyEvents events;
     private final Map<ClusterName, Member> members = new ConcurrentHashMap<>();
@@ -51,9 +53,11 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
     public CopyReconciler(
             LeaderContext leader,
             CopyWriter writer,
+            CopyAdmission admission,
             Function<Consumer<ClusterName>, Subscription> connections) {
         this.leader = leader;
         this.writer = writer;
+        this.admission = admission;
         this.connections = connections;
         events = new CopyEvents(leader);
     }
@@ -99,7 +103,9 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
                             key -> enqueue.accept(new CopyKey(name, key)));
             member =
                     new Member(
-                            copies, new ApplyStateMachine(leader.federation(), leader.options()));
+                            copies,
+                            new ApplyStateMachine(
+                                    leader.federation(), leader.options(), admission));
             members.put(name, member);
         }
         member.copies().onViewChanged(change);

@@ -7,6 +7,7 @@ import dev.portolan.model.cluster.MemberStorageClass;
 import dev.portolan.model.collection.PersistentIndex;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.collection.PersistentSet;
+import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -24,6 +25,7 @@ import dev.portolan.propagation.apply.PropagationControlsReader;
 import dev.portolan.propagation.desired.FederationSnapshot.Member;
 import dev.portolan.propagation.staging.StagingIndex;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -32,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Turns each version of the store's objects into a {@link FederationSnapshot}. It derives again
@@ -91,11 +94,13 @@ public final class FederationIndex {
             PersistentMap<ResourceKey, StoredObject> newDeleted) {
         Set<ResourceKey> changed = new HashSet<>(PersistentMap.changedKeys(objects, newObjects));
         changed.addAll(PersistentMap.changedKeys(deleted, newDeleted));
+        PersistentMap<ResourceKey, StoredObject> before = objects;
         objects = newObjects;
         deleted = newDeleted;
 
         var outdated = new PlacementIndex.Outdated();
         outdated.objects().addAll(changed);
+        changed.forEach(key -> outdated.objects().addAll(governedBy(key, before)));
         boolean storageChanged = updateMembers(changed);
         placements.update(
                 Sets.union(changed, updateKinds(changed)),
@@ -112,7 +117,7 @@ public final class FederationIndex {
 
         var builder =
                 new DesiredObjectFactory(
-                        objects::find, recovery::protectionOf, this::drillMembersOf);
+                        objects::find, this::list, recovery::protectionOf, this::drillMembersOf);
         var reader = new PropagationControlsReader(objects::find, deleted);
         failed.removeAll(outdated.objects());
         outdated.objects().forEach(key -> isolate(key, () -> updateUnstaged(key, builder)));
@@ -128,6 +133,41 @@ public final class FederationIndex {
                         StoredObjects::logUnreadable);
         Sets.union(outdated.objects(), pinned).forEach(this::updateIntent);
         return snapshot(reader, services.update(objects, changed));
+    }
+
+    /**
+     * Returns the objects that a changed override policy, or a new or deleted quota, applies to.
+     */
+    private List<ResourceKey> governedBy(
+            ResourceKey key, PersistentMap<ResourceKey, StoredObject> before) {
+        if (key.type().equals(ResourceType.PLACEMENT_QUOTAS)
+                && before.containsKey(key) != objects.containsKey(key)) {
+            return ResourceRanges.inNamespace(unstaged.keySet(), key.namespace());
+        }
+        if (!OverridePolicy.isType(key.type())) {
+            return List.of();
+        }
+        List<OverridePolicy> versions =
+                Stream.concat(before.find(key).stream(), objects.find(key).stream())
+                        .flatMap(policy ->
+                                StoredObjects.parse(policy, OverridePolicy::read).stream())
+                        .toList();
+        Collection<ResourceKey> inScope =
+                key.namespace().isNone()
+                        ? unstaged.keySet()
+                        : ResourceRanges.inNamespace(unstaged.keySet(), key.namespace());
+        return inScope.stream()
+                .flatMap(candidate -> objects.find(candidate).stream())
+                .filter(object ->
+                        versions.stream().anyMatch(policy -> policy.selects(object.content())))
+                .map(StoredObject::key)
+                .toList();
+    }
+
+    private List<Document> list(ResourceType type, Namespace namespace) {
+        return ResourceRanges.ofType(objects.keySet(), type, namespace).stream()
+                .map(key -> objects.find(key).orElseThrow().content())
+                .toList();
     }
 
     /** Returns true if the storage classes of a member may have changed. */

@@ -8,6 +8,7 @@ import dev.portolan.model.cluster.AdoptionScope;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.policy.OverridePolicies;
 import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ReadConsistency;
@@ -54,7 +55,11 @@ public final class TemplateDryRun implements MemberDryRun {
             desired =
                     memberCluster(share.cluster())
                             .map(MemberCluster::read)
-                            .map(desired.withOverrides(overrides)::overriddenFor)
+                            .map(
+                                    desired.withOverrides(
+                                                    OverridePolicies.in(key.namespace(), store)
+                                                            .after(overrides, template))
+                                            ::overriddenFor)
                             .orElse(desired);
         } catch (OverrideFailure e) {
             return List.of("would not get it: " + e.getMessage());

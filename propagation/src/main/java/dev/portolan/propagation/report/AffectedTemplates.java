@@ -1,5 +1,6 @@
 package dev.portolan.propagation.report;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Sets;
 
 import dev.portolan.model.cluster.ClusterName;
@@ -7,7 +8,9 @@ import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceRanges;
+import dev.portolan.propagation.apply.ControlSettings;
 import dev.portolan.propagation.apply.KeepMark;
+import dev.portolan.propagation.apply.PlacedWorkload;
 import dev.portolan.propagation.desired.FederationChange;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.MemberView;
@@ -35,6 +38,14 @@ final class AffectedTemplates {
         Set<Namespace> namespaces = new HashSet<>();
         for (ResourceKey key : change.objects()) {
             namespaces.add(key.namespace());
+            if (ControlSettings.isPolicy(key)
+                    && change.changes(snapshot ->
+                            snapshot.objects()
+                                    .find(key)
+                                    .map(policy -> policy.content().at("spec", "failover"))
+                                    .filter(JsonNode::isObject))) {
+                keys.addAll(placedBy(key, after));
+            }
             after.placements().find(key).ifPresent(placed -> keys.add(placed.workload()));
             if (TemplateStatusPlanner.isAggregated(key.type(), after)) {
                 keys.add(key);
@@ -82,6 +93,19 @@ final class AffectedTemplates {
                 .flatMap(Set::stream)
                 .forEach(key -> addUsers(key, snapshot, keys));
         return keys;
+    }
+
+    private static List<ResourceKey> placedBy(ResourceKey policy, FederationSnapshot snapshot) {
+        Set<ResourceKey> all = snapshot.placements().keySet();
+        return (policy.namespace().isNone()
+                        ? all
+                        : ResourceRanges.inNamespace(all, policy.namespace()))
+                .stream()
+                        .flatMap(key -> snapshot.placements().find(key).stream())
+                        .filter(placed ->
+                                placed.placement().policyKey().equals(Optional.of(policy)))
+                        .map(PlacedWorkload::workload)
+                        .toList();
     }
 
     private static Optional<String> markOf(ResourceKey key, MemberView view) {

@@ -6,7 +6,9 @@ import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.UnhealthyMember;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
@@ -96,10 +98,23 @@ final class TemplateStatusPlanner {
         Optional<Document> next =
                 new PlacementStatusBuilder(placement, desired.key(), views, now)
                         .next(stored.content(), onTarget);
+        List<UnhealthyMember> unhealthy = failover(desired.key()).unhealthy();
+        Optional<Document> judged =
+                unhealthy.equals(placement.status().unhealthy())
+                        ? next
+                        : Optional.of(
+                                next.orElse(stored.content())
+                                        .edit(root ->
+                                                root.withObject("/status")
+                                                        .set("unhealthy", Json.array(unhealthy))));
         return new ControlConditions(snapshot, views, now)
-                .next(next.orElse(stored.content()), placement, desired.template())
-                .or(() -> next)
+                .next(judged.orElse(stored.content()), placement, desired.template())
+                .or(() -> judged)
                 .map(changed -> update(stored, changed));
+    }
+
+    ApplicationFailover.Result failover(ResourceKey key) {
+        return ApplicationFailover.judge(key, snapshot, views, now);
     }
 
     private boolean awaitsObservation(ClusterName member) {

@@ -4,16 +4,22 @@ import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.PodRefusal;
+import dev.portolan.model.placement.UnhealthyMember;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore.Subscription;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.workload.OrphanFinalizer;
+import dev.portolan.propagation.apply.CopyKey;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberView;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -21,11 +27,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Writes the status of one template and of its Placement. Every write has a revision precondition.
  */
 public record TemplateStatusReporter(LeaderContext leader) implements Reconciler<ResourceKey> {
+    private static final Logger LOG = LoggerFactory.getLogger(TemplateStatusReporter.class);
+
     /** The first observation of a member without a copy wakes no template. */
     private static final Duration ORPHAN_CHECK_INTERVAL = Duration.ofSeconds(2);
 
@@ -69,20 +78,37 @@ public record TemplateStatusReporter(LeaderContext leader) implements Reconciler
         if (delay.isPresent()) {
             return ReconcileResult.after(delay.get());
         }
-        List<Write> writes =
-                new TemplateStatusPlanner(snapshot, views, leader.federation(), now).plan(key);
+        var planner = new TemplateStatusPlanner(snapshot, views, leader.federation(), now);
+        List<Write> writes = planner.plan(key);
         if (writes.stream().anyMatch(write -> leader.isOutdated(snapshot, write.key()))) {
             return ReconcileResult.DONE;
         }
+        ApplicationFailover.Result failover = planner.failover(key);
+        failover.newlyFailed().forEach(member -> report(key, member));
         ReconcileResult result = ReconcileResult.write(writes);
         // A member's refusal of pods is forgotten after a time.
-        return snapshot.placementOf(key).stream()
-                .flatMap(placement -> placement.status().clusters().stream())
-                .flatMap(status -> status.refusal().flatMap(PodRefusal::retryAt).stream())
+        Stream<Instant> retries =
+                snapshot.placementOf(key).stream()
+                        .flatMap(placement -> placement.status().clusters().stream())
+                        .flatMap(status -> status.refusal().flatMap(PodRefusal::retryAt).stream());
+        return Stream.concat(retries, failover.recheckAt().stream())
                 .filter(now::isBefore)
                 .min(Comparator.naturalOrder())
                 .map(time -> result.againAfter(Duration.between(now, time)))
                 .orElse(result);
+    }
+
+    private void report(ResourceKey key, UnhealthyMember member) {
+        String why =
+                "no replica has stayed ready in %s since %s, so its replicas move if another member can take them"
+                        .formatted(
+                                member.cluster(), member.since().truncatedTo(ChronoUnit.SECONDS));
+        LOG.info(
+                "event=application-unhealthy member={} object=\"{}\" why=\"{}\"",
+                member.cluster(),
+                key,
+                why);
+        leader.warn(new CopyKey(member.cluster(), key), "UnhealthyInMember", why);
     }
 
     private static boolean mayHaveCopies(

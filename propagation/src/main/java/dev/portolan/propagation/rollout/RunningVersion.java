@@ -3,9 +3,13 @@ package dev.portolan.propagation.rollout;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.policy.OverridePolicy;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
@@ -22,6 +26,7 @@ import dev.portolan.propagation.staging.VersionContent;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -101,8 +106,13 @@ final class RunningVersion {
         }
         var placed = PlacedWorkload.of(Placement.read(stored.get().content()), List.of());
         List<Placement.Dependency> needed = placed.placement().spec().dependencies();
-        var built =
-                PersistentMap.copyOf(new DesiredObjectFactory(objects).buildAll(List.of(placed)));
+        var factory =
+                new DesiredObjectFactory(
+                        objects,
+                        (type, namespace) -> overridePolicies(type, namespace, revision),
+                        _ -> Optional.empty(),
+                        _ -> Set.of());
+        var built = PersistentMap.copyOf(factory.buildAll(List.of(placed)));
         return built.find(workload.template().key())
                 .map(desired -> VersionContent.of(desired, needed, List.of(), built::find, objects))
                 .map(content -> new Found(content, needed));
@@ -116,10 +126,25 @@ final class RunningVersion {
                                 store.listAt(key.type(), key.namespace(), revision).items().stream()
                                         .filter(object -> object.key().equals(key))
                                         .findFirst());
-        found.map(StoredObject::revision)
-                .filter(changed -> changed.isAfter(lastChange))
-                .ifPresent(changed -> lastChange = changed);
+        found.ifPresent(this::noteChange);
         return found;
+    }
+
+    /** Lists no other type, because a quota is no part of a version. */
+    private List<Document> overridePolicies(
+            ResourceType type, Namespace namespace, Revision revision) {
+        List<StoredObject> found =
+                OverridePolicy.isType(type)
+                        ? store.listAt(type, namespace, revision).items()
+                        : List.of();
+        found.forEach(this::noteChange);
+        return found.stream().map(StoredObject::content).toList();
+    }
+
+    private void noteChange(StoredObject object) {
+        if (object.revision().isAfter(lastChange)) {
+            lastChange = object.revision();
+        }
     }
 
     private boolean isRunning(VersionContent content) {

@@ -22,6 +22,7 @@ import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.propagation.apply.CopyKey;
@@ -98,6 +99,7 @@ public final class MembersRuntime implements AutoCloseable {
             ControllerRuntime.Ports ports,
             ResourceStore limitedStore,
             MemberWriteObserver writes,
+            CopyAdmission admission,
             MembersOptions options,
             FederationUid federation,
             InstantSource clock) {
@@ -115,7 +117,8 @@ public final class MembersRuntime implements AutoCloseable {
         Controller<ClusterName> connector =
                 ofMembers("connections", _ -> new ConnectionReconciler(connections, deletions));
         connecting = ControllerRuntime.start(ports.onEveryNode(), List.of(connector));
-        controllers = ControllerRuntime.start(ports, leaderControllers(limitedStore, writes));
+        controllers =
+                ControllerRuntime.start(ports, leaderControllers(limitedStore, writes, admission));
     }
 
     /**
@@ -127,14 +130,16 @@ public final class MembersRuntime implements AutoCloseable {
             ControllerRuntime.Ports ports,
             ResourceStore limitedStore,
             MemberWriteObserver writes,
+            CopyAdmission admission,
             MembersOptions options,
             FederationUid federation,
             InstantSource clock) {
-        return new MembersRuntime(ports, limitedStore, writes, options, federation, clock);
+        return new MembersRuntime(
+                ports, limitedStore, writes, admission, options, federation, clock);
     }
 
     private List<Controller<?>> leaderControllers(
-            ResourceStore limitedStore, MemberWriteObserver writes) {
+            ResourceStore limitedStore, MemberWriteObserver writes, CopyAdmission admission) {
         var applies = new Listeners<ClusterName>();
         return List.of(
                 FederationFeed.controller(term -> contextOf(term).feed(), deletions),
@@ -165,6 +170,7 @@ public final class MembersRuntime implements AutoCloseable {
                                                 () -> leadership.leaderTerm().filter(term::equals),
                                                 writes,
                                                 applies::publish),
+                                        admission,
                                         sessions.verifications::add)),
                 ofMembers("apply-summary", _ -> new ApplySummary(applies))
                         .withBatchDelay(ApplySummary.PERIOD),

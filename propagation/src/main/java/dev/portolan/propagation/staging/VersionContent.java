@@ -68,9 +68,11 @@ public record VersionContent(Part workload, SortedMap<ResourceKey, Part> configu
                             || StagedFields.haveSameData(content, other.content));
         }
 
+        /** Another author alone makes no new version. */
         boolean hasOverridesOf(Part other) {
             return overrides.equals(other.overrides)
-                    || Json.document(overrides).isSameJson(Json.document(other.overrides));
+                    || Json.document(overrides.writtenBy(Optional.empty()))
+                            .isSameJson(Json.document(other.overrides.writtenBy(Optional.empty())));
         }
 
         Pin pinWithoutData() {

@@ -5,6 +5,7 @@ import static dev.portolan.members.MemberTestManifests.FEDERATION;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 
+import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 
@@ -75,7 +76,8 @@ public record ApplyPlan(
                                     Optional.ofNullable(baselines.get(key)),
                                     holds.get(key.namespace()));
                     return revision.apply(
-                            input, new ApplyPlanner(FEDERATION, budget, input).plan());
+                            input,
+                            new ApplyPlanner(FEDERATION, budget, CopyAdmission.NONE, input).plan());
                 };
         keys.forEach(key -> holds.putAll(key.namespace(), planner.apply(key).holds()));
         var all =

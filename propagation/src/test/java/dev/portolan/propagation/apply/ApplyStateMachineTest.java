@@ -11,6 +11,7 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.model.cluster.AdoptionScope;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -39,7 +40,7 @@ class ApplyStateMachineTest {
             new ResourceKey(ResourceType.CONFIG_MAPS, Namespace.of("shop"), "settings");
 
     private final ApplyStateMachine stateMachine =
-            new ApplyStateMachine(FEDERATION, MembersOptions.DEFAULTS);
+            new ApplyStateMachine(FEDERATION, MembersOptions.DEFAULTS, CopyAdmission.NONE);
     private final Map<ResourceKey, Document> liveObjects = new HashMap<>();
     private MemberFacts facts =
             new MemberFacts(

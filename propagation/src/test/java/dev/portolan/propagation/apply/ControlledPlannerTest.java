@@ -17,6 +17,7 @@ import dev.portolan.model.cluster.AdoptionScope;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -324,7 +325,7 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
     }
 
     private CopyPlan planWeb(CopyState state) {
-        return new ApplyStateMachine(FEDERATION, MembersOptions.DEMO)
+        return new ApplyStateMachine(FEDERATION, MembersOptions.DEMO, CopyAdmission.NONE)
                 .plan(WEB, state, controlledContext(), Set.of(), Instant.EPOCH)
                 .plan();
     }

@@ -201,7 +201,10 @@ class DesiredStateTest {
 
     private DesiredObjectFactory builder() {
         return new DesiredObjectFactory(
-                key -> Optional.ofNullable(templates.get(key)), _ -> protection, _ -> drillMembers);
+                key -> Optional.ofNullable(templates.get(key)),
+                (_, _) -> List.of(),
+                _ -> protection,
+                _ -> drillMembers);
     }
 
     private void putTemplate(ResourceType type, StoredObject object) {

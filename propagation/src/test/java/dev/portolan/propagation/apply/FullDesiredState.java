@@ -78,6 +78,7 @@ public record FullDesiredState(
                                 classes,
                                 desired.custom(),
                                 desired.overrides(),
+                                desired.limits(),
                                 desired.pins(),
                                 Map.of()));
                 for (String claim :

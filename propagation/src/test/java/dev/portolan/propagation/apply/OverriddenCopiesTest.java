@@ -8,23 +8,30 @@ import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.MembersOptions;
 import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.OverrideRule;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceRanges;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /** Tests the way from a policy's overrides to the writes in the member fra. */
 class OverriddenCopiesTest extends ApplyPlannerFixture {
@@ -182,11 +189,87 @@ class OverriddenCopiesTest extends ApplyPlannerFixture {
                 .allMatch(reason -> reason.contains("add too much"));
     }
 
+    @Test
+    void aRunningCopyDoesNotGainAClaimThatWouldNotPinIt() {
+        putPolicy(policy("p"));
+        applyAll();
+        Document mounting =
+                policy("p")
+                        .withOverride(
+                                "{'name':'d','jsonPatch':[{'op':'add','path':'/spec/template/spec/volumes','value':[{'persistentVolumeClaim':{'claimName':'d'}}]}]}")
+                        .document();
+
+        put(ResourceType.PLACEMENT_POLICIES, mounting);
+        assertThat(replan().applies()).isEmpty();
+        assertThat(replan().waiting().get(WEB)).contains("leave the data behind");
+
+        put(
+                ResourceType.PLACEMENT_POLICIES,
+                mounting.edit(root -> root.withObject("/spec").put("volumeAffinity", "None")));
+        assertThat(replan().applies()).hasSize(1);
+    }
+
+    @Test
+    void underAQuotaPodsGrowOnlyAsFarAsTheyAreReserved() {
+        String cpu =
+                "{'name':'c','jsonPatch':[{'op':'add','path':'/spec/template/spec/containers/0/resources','value':{'requests':{'cpu':'%d'}}}]}";
+        putPolicy(policy("p"));
+        applyAll();
+        putPolicy(policy("p").withOverride(cpu.formatted(2)));
+        assertThat(replan().applies()).hasSize(1);
+
+        put(
+                ResourceType.PLACEMENT_QUOTAS,
+                json("{'metadata': {'namespace': 'shop', 'name': 'q'}}"));
+        assertThat(replan().applies()).isEmpty();
+        assertThat(replan().waiting().get(WEB)).contains("PlacementQuota");
+
+        putPolicy(policy("p").withOverride(cpu.formatted(1)));
+        assertThat(replan().applies()).hasSize(1);
+    }
+
+    @Test
+    void admissionDecidesOnATenantsCopyButNotOnItsScale() {
+        put(
+                ResourceType.PLACEMENT_POLICIES,
+                policy("p")
+                        .withOverride(label("a", "1"))
+                        .document()
+                        .edit(root -> root.withObject("/status/author").put("user", "edda")));
+        var denying =
+                new ApplyStateMachine(
+                        new FederationUid("f"),
+                        MembersOptions.DEFAULTS,
+                        (_, rules, _) -> Optional.of("not for " + rules.authors().get("a").user()));
+        Supplier<CopyPlan> plan =
+                () -> denying.plan(WEB, CopyState.EMPTY, context(), Set.of(), Instant.EPOCH).plan();
+        var _ = replan();
+
+        assertThat(plan.get().apply()).isEmpty();
+        assertThat(plan.get().waiting())
+                .contains("override \"a\" fails for member fra: not for edda");
+
+        liveObjects.put(
+                WEB,
+                new ManifestCache(new FederationUid("f"))
+                        .render(desiredObjects.get(WEB), context().cluster(), 1));
+        assertThat(plan.get().apply()).isPresent();
+    }
+
+    private List<Document> list(ResourceType type, Namespace namespace) {
+        return ResourceRanges.ofType(store.keySet(), type, namespace).stream()
+                .map(key -> store.get(key).content())
+                .toList();
+    }
+
     private ApplyPlan replan() {
 
         desiredObjects.clear();
         desiredObjects.putAll(
-                TestDesiredStates.build(new DesiredObjectFactory(this::find), placements));
+                TestDesiredStates.build(
+                        new DesiredObjectFactory(
+                                this::find, this::list, _ -> Optional.empty(), _ -> Set.of()),
+                        placements));
         return plan();
     }
 
@@ -219,10 +302,10 @@ class OverriddenCopiesTest extends ApplyPlannerFixture {
                 Placement.read(
                         json(
                                 """
-                                {'metadata': {'namespace': 'shop', 'name': '%3$s'},
-                                 'spec': {'workload': {'apiVersion': '%1$s', 'kind': '%2$s', 'name': '%3$s'},
-                                          'policy': 'PlacementPolicy shop/%4$s', 'replicas': 2,
-                                          'clusters': [{'cluster': 'fra', 'replicas': 2}], 'dependencies': [%5$s]}}
+                                                               {'metadata': {'namespace': 'shop', 'name': '%3$s'},
+                                                                'spec': {'workload': {'apiVersion': '%1$s', 'kind': '%2$s', 'name': '%3$s'},
+                                                                         'policy': 'PlacementPolicy shop/%4$s', 'replicas': 2, 'request': {'pods': '1', 'cpu': '1'},
+                                'clusters': [{'cluster': 'fra', 'replicas': 2}], 'dependencies': [%5$s]}}
                                 """
                                         .formatted(
                                                 kind.equals("Deployment") ? "apps/v1" : "v1",

@@ -23,6 +23,7 @@ import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -121,7 +122,8 @@ final class ModelFederation implements CopyWriter {
                                 counted(
                                         "copies",
                                         CopyKey::object,
-                                        new CopyReconciler(leader, this, _ -> () -> {})),
+                                        new CopyReconciler(
+                                                leader, this, CopyAdmission.NONE, _ -> () -> {})),
                                 counted(
                                         "member-status",
                                         MemberCluster::key,

@@ -127,6 +127,36 @@ class StagedOverridesTest {
         assertThat(values("pull")).containsExactly("none", "b25l");
     }
 
+    @Test
+    void anOverridePolicyGoesThroughTheWavesAndAClusterWideOneWinsATie() {
+        registry(ResourceType.CLUSTER_OVERRIDE_POLICIES, "", "mirror.io", "");
+        assertThat(federation.images("web")).containsExactly("mirror.io/app:1", "app:1");
+        federation.approve("web");
+
+        registry(ResourceType.OVERRIDE_POLICIES, "shop", "team.io", "");
+        registry(ResourceType.OVERRIDE_POLICIES, "other", "other.io", "'priority': 9,");
+        assertThat(federation.images("web")).containsOnly("mirror.io/app:1");
+
+        registry(
+                ResourceType.CLUSTER_OVERRIDE_POLICIES,
+                "",
+                "mirror.io",
+                "'excludeNamespaces': ['shop'],");
+        assertThat(federation.images("web")).containsExactly("team.io/app:1", "mirror.io/app:1");
+    }
+
+    private void registry(ResourceType type, String namespace, String registry, String fields) {
+        federation.put(
+                type,
+                """
+                {'metadata': {'namespace': '%s', 'name': 'o'}, 'status': {'author': {'user': 'edda'}},
+                 'spec': {%s 'resourceSelectors': [{'apiVersion': 'apps/v1', 'kind': 'Deployment'}],
+                          'overrides': [{'name': 'r', 'images': [{'registry': '%s'}]}]}}
+                """
+                        .formatted(namespace, fields, registry));
+        federation.settle();
+    }
+
     private void secret(String name, String type, String value) {
         federation.put(
                 ResourceType.SECRETS,

@@ -12,6 +12,7 @@ import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.policy.OverridePolicies;
 import dev.portolan.model.policy.OverrideResult;
 import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.resource.Document;
@@ -42,7 +43,6 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -157,15 +157,18 @@ final class DrillRunner implements Reconciler<ResourceKey> {
     /** Returns the workload as it would run in the member after a failover. */
     private OverrideResult overridden(Document workload, ApplicationView view, ClusterName member) {
         MemberCluster cluster = view.members().get(member);
-        return view.placement()
-                .flatMap(Placement::policyKey)
-                .flatMap(this::template)
-                .flatMap(Overrides::readPolicy)
-                .filter(_ -> cluster != null)
-                .map(policy ->
-                        Overrides.forPlaced(policy, workload)
-                                .apply(workload, Objects.requireNonNull(cluster)))
-                .orElse(new OverrideResult.Applied(workload));
+        Overrides ofPlacement =
+                view.placement()
+                        .flatMap(Placement::policyKey)
+                        .flatMap(this::template)
+                        .flatMap(Overrides::readPolicy)
+                        .map(policy -> Overrides.forPlaced(policy, workload))
+                        .orElse(Overrides.NONE);
+        return cluster == null
+                ? new OverrideResult.Applied(workload)
+                : OverridePolicies.in(workload.namespace(), ports.store())
+                        .after(ofPlacement, workload)
+                        .apply(workload, cluster);
     }
 
     private Status blocked(RecoveryOperation drill, String message) {

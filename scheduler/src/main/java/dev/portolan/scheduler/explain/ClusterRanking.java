@@ -91,9 +91,13 @@ public final class ClusterRanking {
     }
 
     /**
-     * Returns the policy's rule that leaves a candidate unused whatever its score, if there is one.
+     * Returns the rule or failure that leaves a candidate unused whatever its score, if there is
+     * one.
      */
     Optional<String> explainIdle(int cluster) {
+        if (context.hasFailedOn(cluster)) {
+            return Optional.of("no replica stayed ready in " + context.member(cluster).name());
+        }
         PlacementPolicy policy = context.request().policy();
         MemberCluster member = context.member(cluster);
         if (isUnweighted(policy.spec().replicas(), member)) {

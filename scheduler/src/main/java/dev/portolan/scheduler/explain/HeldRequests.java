@@ -11,9 +11,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The clusters on which assigned replicas have grown beyond the capacity. They keep their earlier
- * reservation until there is room, because the store would refuse the whole plan otherwise. Their
- * share is not cut, since that would stop the old pods, which still serve. Immutable.
+ * The clusters on which assigned replicas have grown beyond the capacity or a quota. They keep
+ * their earlier reservation until there is room, because the store would refuse the whole plan
+ * otherwise. Their share is not cut, since that would stop the old pods, which still serve.
+ * Immutable.
  */
 public final class HeldRequests {
     private static final String CLAUSE = "; the larger requests do not fit in ";
@@ -34,12 +35,14 @@ public final class HeldRequests {
             }
             ResourceVector before = current.requestOf(share);
             ResourceVector wanted = context.demands().on(cluster).request();
-            if (!before.covers(wanted)
+            if (context.demands().overQuota().contains(cluster)) {
+                held.put(cluster, before);
+            } else if (!before.covers(wanted)
                     && current.reservedBy(share)
                                     .max(context.fit().committable(cluster))
                                     .fitCount(wanted)
                             < allocation.share(cluster)) {
-                held.put(cluster, before.min(wanted));
+                held.put(cluster, before);
             }
         }
     }
@@ -67,6 +70,11 @@ public final class HeldRequests {
                                 held.keySet().stream()
                                         .map(cluster -> context.member(cluster).name())
                                         .toList())
-                        + ", where the earlier ones stay reserved";
+                        + ", where the earlier ones stay reserved"
+                        + context.demands().overQuota().stream()
+                                .findFirst()
+                                .flatMap(cluster -> context.demands().on(cluster).failure())
+                                .map(reason -> ": " + reason)
+                                .orElse("");
     }
 }

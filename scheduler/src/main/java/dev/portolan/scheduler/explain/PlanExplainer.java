@@ -198,7 +198,8 @@ public final class PlanExplainer {
         boolean isDuplicated =
                 context.request().policy().spec().replicas().mode() == ReplicaRule.Mode.Duplicate;
         for (int c = 0; c < context.clusterCount(); c++) {
-            boolean awaitsEviction = allocation.share(c) > 0 && !ranking.isCandidate(c);
+            boolean awaitsEviction =
+                    allocation.share(c) > 0 && (!ranking.isCandidate(c) || context.hasFailedOn(c));
             boolean isFull = context.fit().maxPods(c) == 0 && isCapacityRelevant(c);
             boolean isOverQuota = ranking.filterResults().rejectedBy(c) instanceof QuotaFilter;
             if (awaitsEviction

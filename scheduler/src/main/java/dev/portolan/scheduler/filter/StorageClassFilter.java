@@ -25,11 +25,13 @@ public final class StorageClassFilter implements ClusterFilter {
 
     @Override
     public void apply(SchedulingContext context, FilterResults results) {
-        if (followsPrimary(context)) {
+        if (followsPrimary(context)
+                || (context.request().workload().volumes().isEmpty()
+                        && context.demands().overridden().isEmpty())) {
             return;
         }
-        for (VolumeRequirement volume : context.request().workload().volumes()) {
-            for (int c = 0; c < context.clusterCount(); c++) {
+        for (int c = 0; c < context.clusterCount(); c++) {
+            for (VolumeRequirement volume : context.demands().on(c).volumes()) {
                 if (results.needsEvaluation(c) && !isOffered(context, c, volume)) {
                     results.reject(c, FilterResult.KEEP_ONLY);
                 }
@@ -69,7 +71,7 @@ public final class StorageClassFilter implements ClusterFilter {
     @Override
     public String explainRejection(SchedulingContext context, int cluster) {
         MemberCluster member = context.member(cluster);
-        for (VolumeRequirement volume : context.request().workload().volumes()) {
+        for (VolumeRequirement volume : context.demands().on(cluster).volumes()) {
             Optional<MemberStorageClass> offer = member.storageClass(volume.storageClass());
             String subject = "volume " + volume.claim();
             if (offer.isEmpty() && volume.storageClass().isEmpty()) {

@@ -1,23 +1,30 @@
 package dev.portolan.scheduler.fleet;
 
 import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementRequest;
+import dev.portolan.model.policy.QuotaLimit;
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.workload.MemberDemand;
 
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
- * A workload's {@link MemberDemand} on each cluster, by fleet index. A cluster whose overrides fail
- * demands what is assigned to it now. Immutable.
+ * A workload's {@link MemberDemand} on each cluster, by fleet index. A cluster whose overrides
+ * fail, or would enlarge its running pods beyond a quota, demands what is assigned to it now.
+ * Immutable.
  */
 public final class MemberDemands {
     private final MemberDemand common;
     private final Map<Integer, MemberDemand> overridden = new HashMap<>();
+    private final SortedSet<Integer> overQuota = new TreeSet<>();
     private final boolean countsDiffer;
     private final boolean requestsDiffer;
 
@@ -38,6 +45,14 @@ public final class MemberDemands {
                                                     share,
                                                     current.spec().request())));
         }
+        request.current()
+                .map(Placement::spec)
+                .filter(current ->
+                        !overridden.isEmpty()
+                                || current.clusters().stream()
+                                        .anyMatch(share -> share.request().isPresent()))
+                .ifPresent(current ->
+                        request.quotas().forEach(limit -> keepWithin(limit, fleet, current)));
         countsDiffer =
                 request.policy().spec().replicas().mode() == ReplicaRule.Mode.Duplicate
                         && overridden.values().stream()
@@ -57,6 +72,49 @@ public final class MemberDemands {
                                         share.replicas(),
                                         share.request().orElse(reserved),
                                         failure)));
+    }
+
+    /** Overrides can start or cease to apply without a write that admission could refuse. */
+    private void keepWithin(QuotaLimit limit, FleetIndex fleet, Placement.Spec current) {
+        String resource = limit.hard().resource();
+        List<ClusterReplicas> shares =
+                current.clusters().stream()
+                        .filter(share ->
+                                share.replicas() > 0 && fleet.indexOf(share.cluster()) >= 0)
+                        .filter(share -> limit.cluster().map(share.cluster()::equals).orElse(true))
+                        .toList();
+        ResourceVector asked =
+                shares.stream()
+                        .map(share ->
+                                on(fleet.indexOf(share.cluster()))
+                                        .request()
+                                        .times(share.replicas()))
+                        .reduce(ResourceVector.ZERO, ResourceVector::plus);
+        if (limit.admits(asked)
+                || asked.amount(resource)
+                        <= shares.stream()
+                                .mapToLong(share -> current.reservedBy(share).amount(resource))
+                                .sum()) {
+            return;
+        }
+        for (ClusterReplicas share : shares) {
+            int cluster = fleet.indexOf(share.cluster());
+            MemberDemand demand = on(cluster);
+            if (demand.request().amount(resource) > current.requestOf(share).amount(resource)) {
+                overQuota.add(cluster);
+                overridden.put(
+                        cluster,
+                        MemberDemand.failed(
+                                Math.min(share.replicas(), demand.replicas()),
+                                current.requestOf(share),
+                                limit.rejectionMessage(asked)));
+            }
+        }
+    }
+
+    /** Returns the clusters whose running pods keep their size because of a quota, ascending. */
+    public SortedSet<Integer> overQuota() {
+        return Collections.unmodifiableSortedSet(overQuota);
     }
 
     /**

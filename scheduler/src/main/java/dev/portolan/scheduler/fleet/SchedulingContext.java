@@ -27,6 +27,7 @@ public final class SchedulingContext {
     private final Instant now;
     private final int[] replicas;
     private final BitSet stuck;
+    private final BitSet failed;
     private final Map<Integer, Integer> refused;
     private final MemberDemands demands;
     private final WorkloadFit fit;
@@ -42,6 +43,11 @@ public final class SchedulingContext {
         this.request = request;
         this.now = now;
         this.stuck = new BitSet();
+        this.failed = new BitSet();
+        request.failedMembers().stream()
+                .mapToInt(fleet::indexOf)
+                .filter(c -> c >= 0)
+                .forEach(failed::set);
         this.refused = new HashMap<>();
         this.demands = new MemberDemands(fleet, request);
         this.replicas = new int[fleet.size()];
@@ -64,6 +70,7 @@ public final class SchedulingContext {
         this.now = other.now;
         this.replicas = replicas;
         this.stuck = other.stuck;
+        this.failed = other.failed;
         this.refused = other.refused;
         this.demands = other.demands;
         this.fit = other.fit;
@@ -75,12 +82,12 @@ public final class SchedulingContext {
     }
 
     /**
-     * Returns a context in which the replicas that overrides have enlarged beyond their cluster's
-     * capacity are unassigned. Returns empty if there are none, or if they cannot move.
+     * Returns a context in which the replicas that have grown beyond their cluster's capacity are
+     * unassigned. Returns empty if there are none, or if they cannot move.
      */
     public Optional<SchedulingContext> withoutOutgrownReplicas() {
         Placement current = request.current().orElse(null);
-        if (current == null || !mayMoveOutgrownReplicas(current)) {
+        if (current == null || !mayMoveOutgrownReplicas()) {
             return Optional.empty();
         }
         int[] fitting = replicas.clone();
@@ -96,11 +103,8 @@ public final class SchedulingContext {
                 : Optional.of(new SchedulingContext(this, fitting, Optional.empty()));
     }
 
-    private boolean mayMoveOutgrownReplicas(Placement current) {
-        return (demands.requestsDiffer()
-                        || current.spec().clusters().stream()
-                                .anyMatch(share -> share.request().isPresent()))
-                && request.policy().spec().replicas().mode() == ReplicaRule.Mode.Divide
+    private boolean mayMoveOutgrownReplicas() {
+        return request.policy().spec().replicas().mode() == ReplicaRule.Mode.Divide
                 && !request.workload().ref().isBatch()
                 && !request.workload().hasPersistentData();
     }
@@ -169,6 +173,15 @@ public final class SchedulingContext {
     /** Returns the clusters where replicas have been pending or refused for too long. */
     public int[] stuckClusters() {
         return stuck.stream().toArray();
+    }
+
+    /** Returns the clusters to use last, because the workload was unhealthy there. */
+    public BitSet failedClusters() {
+        return (BitSet) failed.clone();
+    }
+
+    public boolean hasFailedOn(int cluster) {
+        return failed.get(cluster);
     }
 
     public int clusterCount() {

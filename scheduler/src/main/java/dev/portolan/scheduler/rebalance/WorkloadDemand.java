@@ -13,6 +13,7 @@ import dev.portolan.scheduler.filter.ClusterFilter;
 import dev.portolan.scheduler.filter.FilterResult;
 import dev.portolan.scheduler.filter.FilterResults;
 import dev.portolan.scheduler.fleet.MemberDemands;
+import dev.portolan.scheduler.fleet.QuotaAllowance;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 import dev.portolan.scheduler.score.ClusterScorer;
 import dev.portolan.scheduler.score.FreeCapacityScorer;
@@ -43,7 +44,8 @@ public final class WorkloadDemand {
 
     private final boolean allOrNothing;
 
-    WorkloadDemand(SchedulerProfile profile, SchedulingContext context) {
+    WorkloadDemand(SchedulerProfile profile, SchedulingContext unbounded) {
+        SchedulingContext context = withoutGrowth(unbounded);
         List<ClusterFilter> filters =
                 profile.filters().stream()
                         .filter(filter -> !(filter instanceof CapacityFilter))
@@ -84,14 +86,28 @@ public final class WorkloadDemand {
 
     /**
      * Returns true if the policy leaves a choice. Duplication and fixed weights leave none. The
-     * search does not model quotas, which a move can exceed if overrides enlarge the pods.
+     * search does not know the members in which a workload has failed.
      */
     static boolean isRebalanceable(PlacementRequest request) {
         ReplicaRule rule = request.policy().spec().replicas();
         return request.workload().replicas() > 0
                 && rule.mode() == ReplicaRule.Mode.Divide
                 && !rule.division().usesWeights()
-                && (request.workload().overridden().isEmpty() || request.quotas().isEmpty());
+                && request.failedMembers().isEmpty();
+    }
+
+    /**
+     * The search counts replicas, so under a quota they may move only to pods that are no larger.
+     */
+    private static SchedulingContext withoutGrowth(SchedulingContext context) {
+        return context.request().quotas().stream()
+                .filter(limit -> limit.cluster().isEmpty() && context.demands().requestsDiffer())
+                .findFirst()
+                .map(limit ->
+                        context.withQuotaCap(
+                                new QuotaAllowance.Cap(
+                                        0, limit, ResourceVector.ZERO, /* onlyCheapest= */ true)))
+                .orElse(context);
     }
 
     /**

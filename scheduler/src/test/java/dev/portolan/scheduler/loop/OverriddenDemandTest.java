@@ -7,8 +7,11 @@ import static dev.portolan.scheduler.loop.DemandFixtures.inGang;
 import static dev.portolan.scheduler.loop.DemandFixtures.pool;
 import static dev.portolan.scheduler.loop.SchedulingManifests.cpuOverride;
 import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
+import static dev.portolan.scheduler.loop.SchedulingManifests.overridePolicy;
 import static dev.portolan.scheduler.loop.SchedulingManifests.patchOverride;
 import static dev.portolan.scheduler.loop.SchedulingManifests.quota;
+import static dev.portolan.scheduler.loop.SchedulingManifests.service;
+import static dev.portolan.scheduler.loop.SchedulingManifests.statefulSet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,6 +24,7 @@ import dev.portolan.model.placement.Plan;
 import dev.portolan.model.placement.WhatIf;
 import dev.portolan.model.rebalance.RebalanceBudget;
 import dev.portolan.model.rebalance.ReplicaMove;
+import dev.portolan.model.resource.Document;
 import dev.portolan.scheduler.Scheduler;
 import dev.portolan.scheduler.loop.rebalancing.RebalancePlanner;
 import dev.portolan.scheduler.loop.whatif.DecisionReplayer;
@@ -61,7 +65,7 @@ final class OverriddenDemandTest {
         assertThat(explain().verdicts().getLast().reason())
                 .startsWith(
                         "gets 2 of 8 replicas, each requesting 3 cpu and 64Mi memory after"
-                            + " overrides; has room for 2 replicas");
+                                + " overrides; has room for 2 replicas");
 
         harness.with(aPolicy("other").selecting("apps/v1", "Deployment", "other").onClusters("lon"))
                 .apply(deployment("other", 5, "1"));
@@ -205,7 +209,7 @@ final class OverriddenDemandTest {
         assertThat(explain().verdicts().getLast().reason())
                 .startsWith(
                         "keeps 2 replicas and takes no new ones, because override \"broken\" fails"
-                            + " for member lon: ");
+                                + " for member lon: ");
         assertThat(harness.replicasByCluster("new-deployment")).hasToString("{fra=2}");
         assertThat(harness.findPlacement("new-deployment").orElseThrow().status().reason())
                 .contains("override \"broken\" fails for member lon: ");
@@ -338,6 +342,25 @@ final class OverriddenDemandTest {
                                                 "8 on fra and 4 on lon; 8 replicas are unplaced"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"500m, true", "2, false"})
+    void underAQuotaARebalanceMovesReplicasOnlyToPodsThatAreNoLarger(String cpu, boolean moves) {
+        harness.apply(quota("8"))
+                .with(
+                        evenly().withoutRescheduling()
+                                .withOverride(cpuOverride("ams", cpu))
+                                .excludingClusters("lon"))
+                .apply(deployment("web", 8, "1"))
+                .with(aCluster("ams").withCores(8));
+
+        assertThat(
+                        new RebalancePlanner(Rebalancer.standard(), harness::state, harness::now)
+                                .propose(new RebalanceBudget(10, 10))
+                                .waves()
+                                .isEmpty())
+                .isEqualTo(!moves);
+    }
+
     @Test
     void aRebalanceMovesOnlyAsManyLargerPodsAsFit() {
         PolicyFixture policy = evenly().withoutRescheduling().withOverride(cpuOverride("ams", "4"));
@@ -355,6 +378,80 @@ final class OverriddenDemandTest {
         assertThat(moves)
                 .allSatisfy(move ->
                         assertThat(move.request().orElseThrow().display("cpu")).isEqualTo("4"));
+    }
+
+    @Test
+    void theReservationFollowsAnOverridePolicy() {
+        harness.with(evenly().withOverride(cpuOverride("lon", "2")))
+                .apply(deployment("web", 4, "1"));
+        Document larger = overridePolicy(cpuOverride("lon", "3"));
+
+        harness.apply(larger);
+        assertThat(web().spec().reservedOn(LON).display("cpu")).isEqualTo("6");
+
+        harness.delete(larger);
+        assertThat(web().spec().reservedOn(LON).display("cpu")).isEqualTo("4");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void runningPodsDoNotGrowBeyondAQuotaUntilItHasRoom(boolean byRemoval) {
+        PolicyFixture plain = evenly().onClusters("lon");
+        PolicyFixture patching =
+                evenly().onClusters("lon").withOverride(cpuOverride("lon", byRemoval ? "1" : "3"));
+        harness.apply(quota("4"))
+                .with(byRemoval ? patching : plain)
+                .apply(deployment("web", 2, byRemoval ? "3" : "1"));
+
+        harness.with(byRemoval ? plain : patching);
+
+        assertThat(web().spec().reservedOn(LON).display("cpu")).isEqualTo("2");
+        assertThat(web().status().reason())
+                .contains("do not fit in lon", "quota team of namespace shop allows 4 cpu");
+
+        harness.apply(quota("6"));
+        assertThat(web().spec().reservedOn(LON).display("cpu")).isEqualTo("6");
+    }
+
+    @Test
+    void replicasThatTheTemplateEnlargesBeyondTheirMemberMove() {
+        harness.with(aCluster("fra").withCores(32)).with(evenly()).apply(deployment("web", 8, "1"));
+
+        harness.apply(deployment("web", 8, "4"));
+
+        assertThat(harness.replicasByCluster(WEB)).hasToString("{fra=6, lon=2}");
+    }
+
+    @Test
+    void aServiceThatSelectsOnlyOverriddenPodsFollowsThem() {
+        harness.with(
+                        evenly().withOverride(
+                                        patchOverride(
+                                                "lon",
+                                                "/spec/template/metadata/labels/app",
+                                                "'edge'")))
+                .apply(deployment("web", 2, "1"));
+
+        harness.apply(service("edge"));
+
+        assertThat(web().spec().dependencies())
+                .contains(new Placement.Dependency("", "services", "edge", List.of(LON)));
+    }
+
+    @Test
+    void usesEachMembersOwnStorageClass() {
+        harness.with(aCluster("lon").withStorageClass("local", "local"))
+                .with(
+                        aPolicy("p")
+                                .selecting("apps/v1", "StatefulSet")
+                                .withOverride(
+                                        patchOverride(
+                                                "lon",
+                                                "/spec/volumeClaimTemplates/0/spec/storageClassName",
+                                                "'local'")))
+                .apply(statefulSet("db", "absent"));
+
+        assertThat(harness.replicasByCluster("db-statefulset")).hasToString("{lon=1}");
     }
 
     private void enlargeOnLon(boolean byOverride) {

@@ -54,6 +54,8 @@ public final class SchedulingLoopHarness {
                     Map.entry("MemberCluster", ResourceType.MEMBER_CLUSTERS),
                     Map.entry("PlacementPolicy", ResourceType.PLACEMENT_POLICIES),
                     Map.entry("ClusterPlacementPolicy", ResourceType.CLUSTER_PLACEMENT_POLICIES),
+                    Map.entry("OverridePolicy", ResourceType.OVERRIDE_POLICIES),
+                    Map.entry("ClusterOverridePolicy", ResourceType.CLUSTER_OVERRIDE_POLICIES),
                     Map.entry("ProtectedApplication", ResourceType.PROTECTED_APPLICATIONS),
                     Map.entry("PlacementQuota", ResourceType.PLACEMENT_QUOTAS),
                     Map.entry("Placement", ResourceType.PLACEMENTS));

@@ -71,6 +71,17 @@ public final class SchedulingManifests {
                 member, "/spec/template/spec/containers/0/resources/requests/cpu", "'" + cpu + "'");
     }
 
+    /** Returns an OverridePolicy for all Deployments. */
+    public static Document overridePolicy(String rule) {
+        return Document.parse(
+                """
+                {'apiVersion': 'portolan.dev/v1alpha1', 'kind': 'OverridePolicy', 'metadata': {'name': 'o', 'namespace': 'shop'},
+                 'spec': {'resourceSelectors': [{'apiVersion': 'apps/v1', 'kind': 'Deployment'}], 'overrides': [%s]}}
+                """
+                        .formatted(rule)
+                        .replace('\'', '"'));
+    }
+
     /** Returns an override rule that replaces one field in one member. */
     static String patchOverride(String member, String path, String value) {
         return "{'name': 'patch-%1$s', 'clusters': {'clusterNames': ['%1$s']}, 'jsonPatch': [{'op': 'replace', 'path': '%2$s', 'value': %3$s}]}"

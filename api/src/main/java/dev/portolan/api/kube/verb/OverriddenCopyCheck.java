@@ -9,17 +9,24 @@ import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.access.PolicyAuthor;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.policy.CopyAdmission;
+import dev.portolan.model.policy.OverrideResult;
+import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.resource.Document;
 
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
- * Checks the copy that overrides make of a template as if the caller created it in a dry run.
+ * Checks the copy that overrides make of a template as if a user created it in a dry run.
  * Thread-safe.
  */
-final class OverriddenCopyCheck {
+final class OverriddenCopyCheck implements CopyAdmission {
     private final WriteAuthorizer authorizer;
     private final DynamicAdmissionStage dynamic;
 
@@ -31,7 +38,7 @@ final class OverriddenCopyCheck {
     /** Returns the validation errors of the copy, including its unknown fields. */
     Optional<String> defect(
             ResourceRequest write, ServedKind kind, Document template, Document copy) {
-        ResourceRequest create = dryRunCreate(write, kind, copy);
+        ResourceRequest create = dryRunCreate(write.caller(), kind, copy);
         Runnable validate =
                 () -> {
                     var named = withIdentity(template, copy);
@@ -50,47 +57,110 @@ final class OverriddenCopyCheck {
     }
 
     /**
-     * Returns the reason why the copy is forbidden: by an admission policy, a validating webhook,
-     * or because the caller may not write its content. For a write of the template, the rights of
-     * the policy's author count too.
+     * {@inheritDoc} A denial that the template gets too is not due to the rules, and does not
+     * count: admission leaves alone what it has once admitted.
      */
-    Optional<String> denial(
-            ResourceRequest write,
+    @Override
+    public Optional<String> denial(Document template, Overrides overrides, MemberCluster member) {
+        ServedKind kind =
+                dynamic.kinds().byKind(template.apiVersion(), template.kind()).orElse(null);
+        if (kind == null) {
+            return Optional.of("admission cannot check it, because its kind is not served");
+        }
+        if (!(overrides.apply(template, member) instanceof OverrideResult.Applied(Document copy))) {
+            return Optional.empty();
+        }
+        return exceedsAuthors(kind, template, copy, overrides, member)
+                .or(() ->
+                        overrides.authors().values().stream()
+                                .distinct()
+                                .flatMap(author ->
+                                        newDenial(identityOf(author), kind, template, copy)
+                                                .stream())
+                                .findFirst())
+                .map(message ->
+                        kind.type().holdsSecrets() ? "admission denies the result" : message);
+    }
+
+    private Optional<String> newDenial(
+            UserIdentity user, ServedKind kind, Document template, Document copy) {
+        try {
+            validate(user, kind, template, copy);
+            return Optional.empty();
+        } catch (ApiException e) {
+            Optional<String> denial = Optional.of(e.status().message());
+            return e.status().code() < 500
+                            && denial.equals(policyDenial(user, kind, template, template))
+                    ? Optional.empty()
+                    : denial;
+        }
+    }
+
+    /** Returns the reason why an admission policy or a validating webhook denies the copy. */
+    Optional<String> policyDenial(
+            UserIdentity user, ServedKind kind, Document template, Document copy) {
+        return refusal(() -> validate(user, kind, template, copy));
+    }
+
+    private void validate(UserIdentity user, ServedKind kind, Document template, Document copy) {
+        if (dynamic.validatesAnything()) {
+            dynamic.validate(
+                    dryRunCreate(user, kind, copy),
+                    Document.wrap(withIdentity(template, copy)),
+                    Optional.empty());
+        }
+    }
+
+    /**
+     * Returns the permission that an author of the rules lacks. Those who may not write the whole
+     * copy answer for all that their rules add to those of the others, so nobody borrows a right or
+     * is blamed for another's rule.
+     */
+    Optional<String> exceedsAuthors(
             ServedKind kind,
             Document template,
             Document copy,
-            Optional<PolicyAuthor> author) {
-        Optional<String> unauthorized = unauthorized(write.caller(), kind, template, copy);
-        boolean writesTemplate = write.kind().type().equals(kind.type());
-        if (unauthorized.isPresent()
-                && author.filter(_ -> writesTemplate)
-                        .map(user -> new UserIdentity(user.user(), user.groups()))
-                        .filter(user -> unauthorized(user, kind, template, copy).isEmpty())
-                        .isEmpty()) {
-            return unauthorized;
+            Overrides overrides,
+            MemberCluster member) {
+        Set<PolicyAuthor> limited =
+                overrides.authors().values().stream()
+                        .distinct()
+                        .filter(author ->
+                                unauthorized(identityOf(author), kind, template, copy).isPresent())
+                        .collect(Collectors.toCollection(LinkedHashSet::new));
+        if (limited.isEmpty()) {
+            return Optional.empty();
         }
-        return dynamic.validatesAnything()
-                ? refusal(() ->
-                        dynamic.validate(
-                                dryRunCreate(write, kind, copy),
-                                Document.wrap(withIdentity(template, copy)),
-                                Optional.empty()))
-                : Optional.empty();
+        var ofOthers =
+                new Overrides(
+                        overrides.rules().stream()
+                                .filter(rule ->
+                                        !limited.contains(overrides.authors().get(rule.name())))
+                                .toList());
+        Document base =
+                ofOthers.apply(template, member) instanceof OverrideResult.Applied(Document partial)
+                        ? Document.wrap(withIdentity(template, partial))
+                        : template;
+        return limited.stream()
+                .flatMap(author -> unauthorized(identityOf(author), kind, base, copy).stream())
+                .findFirst();
+    }
+
+    private static UserIdentity identityOf(PolicyAuthor author) {
+        return new UserIdentity(author.user(), author.groups());
     }
 
     private Optional<String> unauthorized(
             UserIdentity user, ServedKind kind, Document template, Document copy) {
-        return user.inAdministratorsGroup()
-                ? Optional.empty()
-                : refusal(() -> {
-                    var change =
-                            new ObjectWrite(
-                                    user,
-                                    kind.type(),
-                                    Document.wrap(withIdentity(template, copy)),
-                                    Optional.of(template));
-                    var _ = authorizer.authorize(change, _ -> {});
-                });
+        return refusal(() -> {
+            var change =
+                    new ObjectWrite(
+                            user,
+                            kind.type(),
+                            Document.wrap(withIdentity(template, copy)),
+                            Optional.of(template));
+            var _ = authorizer.authorize(change, _ -> {});
+        });
     }
 
     /** Adds the metadata from which defaults are derived, such as the UID for a Job's selector. */
@@ -106,17 +176,17 @@ final class OverriddenCopyCheck {
     }
 
     /** A custom object is stored in one version, whichever a request or a selector names. */
-    private ResourceRequest dryRunCreate(ResourceRequest write, ServedKind kind, Document copy) {
+    private ResourceRequest dryRunCreate(UserIdentity user, ServedKind kind, Document copy) {
         var request =
                 new ApiRequest(
                         "POST",
-                        write.request().path(),
+                        "/",
                         Map.of("dryRun", List.of("All"), "fieldValidation", List.of("Strict")),
                         "",
                         "",
                         "",
                         new byte[0],
-                        write.caller());
+                        user);
         ServedKind own =
                 kind.applied()
                         .flatMap(_ -> dynamic.kinds().byKind(copy.apiVersion(), kind.kind()))

@@ -1,20 +1,33 @@
 package dev.portolan.api.kube.verb;
 
 import dev.portolan.api.access.RbacAuthorizer;
+import dev.portolan.api.kube.verb.OverrideScope.Placing;
+import dev.portolan.api.kube.verb.OverrideTrial.Subject;
 import dev.portolan.api.schema.KubeFedNames;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.validation.AdmissionCheck;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.override.OverrideTarget;
-import dev.portolan.model.policy.OverrideRule;
+import dev.portolan.model.policy.OverridePolicies;
+import dev.portolan.model.policy.OverridePolicy;
+import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.ResourceSelector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.rollout.RolloutSnapshot;
 
-import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -33,6 +46,7 @@ final class OverrideAdmission {
                     "/spec/resourceSelectors",
                     "/spec/clusterAffinity",
                     "/spec/priority",
+                    "/spec/excludeNamespaces",
                     "/spec/replicas/mode",
                     "/status/author");
 
@@ -59,8 +73,13 @@ final class OverrideAdmission {
      */
     List<String> check(ResourceRequest request, Document object, Optional<Document> old) {
         ResourceType type = request.kind().type();
-        if (POLICY_TYPES.contains(type)) {
-            return checkPolicy(request, object, old);
+        if (POLICY_TYPES.contains(type) || OverridePolicy.isType(type)) {
+            if (old.filter(before -> hasSameInputs(before, object)).isPresent()) {
+                return List.of();
+            }
+            return OverridePolicy.isType(type)
+                    ? checkOverridePolicy(request, object, old)
+                    : checkPolicy(request, object, old);
         }
         return request.isStatus()
                         || type.group().equals(ResourceType.PORTOLAN_GROUP)
@@ -72,23 +91,82 @@ final class OverrideAdmission {
 
     private List<String> checkPolicy(
             ResourceRequest request, Document document, Optional<Document> old) {
-        if (document.at("spec", "overrides").isEmpty()
-                || old.filter(before -> hasSameInputs(before, document)).isPresent()) {
+        var scope = new OverrideScope(objects, rbac);
+        boolean hasOverridePolicies =
+                !scope.overridePolicies(Namespace.NONE).isEmpty()
+                        || !objects.list(ResourceType.OVERRIDE_POLICIES, document.namespace())
+                                .isEmpty();
+        if (document.at("spec", "overrides").isEmpty() && !hasOverridePolicies) {
             return List.of();
         }
-        PlacementPolicy policy = PlacementPolicy.read(document);
-        OverrideTrial trial = newTrial(request, document);
-        for (ServedKind kind : selectedKinds(policy)) {
-            if (kind.namespaced() || policy.namespace().isNone()) {
-                for (Document object : objects.list(kind.type(), policy.namespace())) {
-                    trial.run(
-                            kind,
-                            new OverrideTrial.Subject(document, policy, object),
-                            old.flatMap(before -> OverrideTrial.Subject.of(before, object)));
-                }
-            }
-        }
+        Placing placing = Placing.read(document);
+        PlacementPolicy.Spec spec = placing.policy().spec();
+        Optional<Placing> before =
+                old.flatMap(stored -> ObjectFields.tryRead(stored, Placing::read));
+        var trial = new OverrideTrial(request, document, spec.overrides(), scope, copies);
+        forEachObject(
+                Stream.concat(
+                                spec.resourceSelectors().stream(),
+                                spec.overrides().stream()
+                                        .flatMap(rule -> rule.resourceSelectors().stream()))
+                        .toList(),
+                document.namespace(),
+                (kind, object) -> {
+                    if (placing.policy().selects(object)
+                            || placing.overridesFor(object).hasRules()) {
+                        OverridePolicies others = scope.overridePolicies(object.namespace());
+                        trial.run(
+                                kind,
+                                new Subject(Optional.of(placing), others, object),
+                                before.map(_ -> new Subject(before, others, object)));
+                    }
+                });
         return trial.warnings();
+    }
+
+    /**
+     * The objects that the policy no longer selects count too, since other rules may build on it.
+     */
+    private List<String> checkOverridePolicy(
+            ResourceRequest request, Document document, Optional<Document> old) {
+        OverridePolicy policy = OverridePolicy.read(document);
+        List<OverridePolicy> versions =
+                Stream.concat(Stream.of(policy), old.flatMap(OverridePolicy::tryRead).stream())
+                        .toList();
+        var scope = new OverrideScope(objects, rbac);
+        var trial = new OverrideTrial(request, document, policy.spec().overrides(), scope, copies);
+        Map<Namespace, OverridePolicies> changed = new HashMap<>();
+        forEachObject(
+                versions.stream()
+                        .flatMap(version -> version.spec().resourceSelectors().stream())
+                        .toList(),
+                policy.namespace(),
+                (kind, object) -> {
+                    if (versions.stream().anyMatch(version -> version.selects(object))) {
+                        OverridePolicies before = scope.overridePolicies(object.namespace());
+                        OverridePolicies after =
+                                changed.computeIfAbsent(
+                                        object.namespace(), _ -> before.with(policy));
+                        for (Optional<Placing> placing : propagating(scope, kind, object)) {
+                            trial.run(
+                                    kind,
+                                    new Subject(placing, after, object),
+                                    Optional.of(new Subject(placing, before, object)));
+                        }
+                    }
+                });
+        return trial.warnings();
+    }
+
+    /** Returns the policies that propagate an object, or one empty entry if none does yet. */
+    private static List<Optional<Placing>> propagating(
+            OverrideScope scope, ServedKind kind, Document object) {
+        List<Optional<Placing>> found =
+                scope.policies(object.namespace()).stream()
+                        .filter(placing -> scope.propagates(placing.policy(), kind.type(), object))
+                        .map(Optional::of)
+                        .toList();
+        return found.isEmpty() ? List.of(Optional.empty()) : found;
     }
 
     private static boolean hasSameInputs(Document before, Document after) {
@@ -96,44 +174,67 @@ final class OverrideAdmission {
                 .allMatch(path -> before.node().at(path).equals(after.node().at(path)));
     }
 
-    private List<ServedKind> selectedKinds(PlacementPolicy policy) {
-        List<ServedKind> kinds = new ArrayList<>();
-        for (OverrideRule rule : policy.spec().overrides()) {
-            for (ResourceSelector selector :
-                    rule.resourceSelectors().isEmpty()
-                            ? policy.spec().resourceSelectors().stream()
-                                    .flatMap(ResourceSelector::byKind)
-                                    .toList()
-                            : rule.resourceSelectors()) {
-                dynamic.kinds()
-                        .byKind(selector.apiVersion(), selector.kind())
-                        .filter(kind ->
-                                kinds.stream().noneMatch(seen -> seen.type().equals(kind.type())))
-                        .ifPresent(kinds::add);
+    /** Visits the objects of the selectors' kinds that a policy of a namespace can reach. */
+    private void forEachObject(
+            List<ResourceSelector> selectors,
+            Namespace namespace,
+            BiConsumer<ServedKind, Document> action) {
+        for (ServedKind kind : selectedKinds(selectors)) {
+            if (kind.namespaced() || namespace.isNone()) {
+                objects.list(kind.type(), namespace).stream()
+                        .filter(object ->
+                                !RolloutSnapshot.isKey(
+                                        new ResourceKey(
+                                                kind.type(), object.namespace(), object.name())))
+                        .forEach(object -> action.accept(kind, object));
             }
         }
-        return kinds;
+    }
+
+    private Collection<ServedKind> selectedKinds(List<ResourceSelector> selectors) {
+        Map<ResourceType, ServedKind> kinds = new LinkedHashMap<>();
+        for (ResourceSelector selector :
+                selectors.stream().flatMap(ResourceSelector::byKind).toList()) {
+            dynamic.kinds()
+                    .byKind(selector.apiVersion(), selector.kind())
+                    .ifPresent(kind -> kinds.putIfAbsent(kind.type(), kind));
+        }
+        return kinds.values();
     }
 
     private List<String> checkTemplate(
             ResourceRequest request, Document template, Optional<Document> old) {
-        List<OverrideTrial.Subject> subjects =
+        var scope = new OverrideScope(objects, rbac);
+        OverridePolicies others = scope.overridePolicies(template.namespace());
+        Set<Optional<Placing>> placings = new LinkedHashSet<>();
+        if (others.after(Overrides.NONE, template).hasRules()) {
+            placings.addAll(propagating(scope, request.kind(), template));
+        }
+        for (Document policy :
                 policies(objects, template.namespace())
-                        .filter(policy -> !(request.isDryRun() && isFromKubeFed(policy)))
-                        .flatMap(policy -> OverrideTrial.Subject.of(policy, template).stream())
-                        .toList();
-        if (subjects.isEmpty()
+                        .filter(stored -> !stored.at("spec", "overrides").isEmpty())
+                        .toList()) {
+            Optional<Placing> placing =
+                    ObjectFields.tryRead(policy, Placing::read)
+                            .filter(found -> found.overridesFor(template).hasRules());
+            if (placing.isPresent() && request.isDryRun() && isFromKubeFed(policy)) {
+                placings.remove(placing);
+            } else if (placing.isPresent()) {
+                placings.add(placing);
+            }
+        }
+        if (placings.isEmpty()
                 || old.map(OverrideTarget::authoredFields)
                         .filter(OverrideTarget.authoredFields(template)::equals)
                         .isPresent()) {
             return List.of();
         }
-        OverrideTrial trial = newTrial(request, template);
-        for (OverrideTrial.Subject subject : subjects) {
+        var trial = new OverrideTrial(request, template, List.of(), scope, copies);
+        for (Optional<Placing> placing : placings) {
             trial.run(
                     request.kind(),
-                    subject,
-                    old.flatMap(before -> OverrideTrial.Subject.of(subject.stored(), before)));
+                    new Subject(placing, others, template),
+                    old.map(before -> new Subject(placing, others, before)));
         }
         return trial.warnings();
     }
@@ -155,9 +256,5 @@ final class OverrideAdmission {
                 .anyMatch(owner ->
                         ResourceType.groupOf(owner.path("apiVersion").asText())
                                 .equals(KubeFedNames.TYPES_GROUP));
-    }
-
-    private OverrideTrial newTrial(ResourceRequest request, Document written) {
-        return new OverrideTrial(request, written, new OverrideScope(objects, rbac), copies);
     }
 }

@@ -1,5 +1,8 @@
 package dev.portolan.api.kube.verb;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+
 import dev.portolan.api.access.RbacAuthorizer;
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.access.PlacePermission;
@@ -8,49 +11,104 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.ExpressionCostException;
+import dev.portolan.model.policy.OverridePolicies;
+import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/**
- * The members and objects that a policy's overrides reach, read once for one request. Not
- * thread-safe.
- */
+/** The members and objects that overrides reach, read once for one request. Not thread-safe. */
 final class OverrideScope {
     private final AdmissionCheck.ObjectLister objects;
     private final RbacAuthorizer rbac;
     private final Map<String, List<MemberCluster>> members = new HashMap<>();
-    private final Map<Namespace, List<PlacementPolicy>> policies = new HashMap<>();
-    private final Map<Namespace, List<Placement>> placements = new HashMap<>();
+    private final Map<Namespace, List<Placing>> policies = new HashMap<>();
+    private final Map<Namespace, OverridePolicies> overridePolicies = new HashMap<>();
+    private final Map<Namespace, SetMultimap<ResourceKey, String>> dependencies = new HashMap<>();
+
+    /** A placement policy and its author. */
+    record Placing(PlacementPolicy policy, Optional<PolicyAuthor> author) {
+        static Placing read(Document stored) {
+            return new Placing(
+                    Overrides.readPolicy(stored)
+                            .orElseGet(() ->
+                                    stored.decodeCached(
+                                            PlacementPolicy.class, PlacementPolicy::read)),
+                    PolicyAuthor.of(stored));
+        }
+
+        Overrides overridesFor(Document object) {
+            return (policy.selects(object)
+                            ? Overrides.forPlaced(policy, object)
+                            : Overrides.forDependency(policy, object))
+                    .writtenBy(author);
+        }
+    }
 
     OverrideScope(AdmissionCheck.ObjectLister objects, RbacAuthorizer rbac) {
         this.objects = objects;
         this.rbac = rbac;
     }
 
-    /** Returns the members that the policy and the permissions of its author allow. */
-    List<MemberCluster> members(OverrideTrial.Subject subject) {
-        PlacementPolicy policy = subject.policy();
-        Namespace namespace = subject.object().namespace();
+    OverridePolicies overridePolicies(Namespace namespace) {
+        return overridePolicies.computeIfAbsent(
+                namespace, _ -> OverridePolicies.in(namespace, objects::list));
+    }
+
+    /**
+     * Returns the placement policies that can select an object of a namespace, the winner first.
+     */
+    List<Placing> policies(Namespace namespace) {
+        return policies.computeIfAbsent(
+                namespace,
+                _ ->
+                        readable(OverrideAdmission.policies(objects, namespace), Placing::read)
+                                .stream()
+                                .sorted(
+                                        Comparator.comparing(
+                                                Placing::policy, PlacementPolicy.PRECEDENCE))
+                                .toList());
+    }
+
+    /**
+     * Returns the members that the policy and the permissions of its author allow; all without a
+     * policy.
+     */
+    List<MemberCluster> members(Optional<Placing> placing, Namespace namespace) {
+        List<MemberCluster> all =
+                members.computeIfAbsent(
+                        "",
+                        _ ->
+                                readable(
+                                        objects
+                                                .list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE)
+                                                .stream(),
+                                        MemberCluster::read));
+        if (placing.isEmpty()) {
+            return all;
+        }
+        PlacementPolicy policy = placing.get().policy();
         return members.computeIfAbsent(
                 policy.display() + " in " + namespace,
                 _ -> {
                     PlacePermission permission =
-                            PolicyAuthor.of(subject.stored())
+                            placing.get()
+                                    .author()
                                     .map(author ->
                                             PlacePermission.of(
                                                     rbac.ruleResolver(), author, namespace))
                                     .orElse(PlacePermission.EVERYWHERE);
-                    var all = objects.list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE);
-                    return readable(all.stream(), MemberCluster::read).stream()
+                    return all.stream()
                             .filter(member ->
                                     permission.allows(member.name()) && mayUse(policy, member))
                             .toList();
@@ -65,36 +123,46 @@ final class OverrideScope {
         }
     }
 
+    /** Returns true if the policy places the object, or an object that depends on it. */
+    boolean propagates(PlacementPolicy policy, ResourceType type, Document object) {
+        return places(policy, object)
+                || dependencyPolicies(object.namespace())
+                        .containsEntry(
+                                new ResourceKey(type, object.namespace(), object.name()),
+                                policy.display());
+    }
+
     /** Returns true if the policy selects the object, and no other one takes precedence. */
-    boolean places(PlacementPolicy policy, Document object) {
+    private boolean places(PlacementPolicy policy, Document object) {
         return policy.selects(object)
-                && policies
-                        .computeIfAbsent(
-                                object.namespace(),
-                                namespace ->
-                                        readable(
-                                                OverrideAdmission.policies(objects, namespace),
-                                                PlacementPolicy::read))
-                        .stream()
+                && policies(object.namespace()).stream()
+                        .map(Placing::policy)
                         .noneMatch(other ->
                                 !other.display().equals(policy.display())
                                         && PlacementPolicy.PRECEDENCE.compare(other, policy) < 0
                                         && other.selects(object));
     }
 
-    /** Returns true if an object that the policy has placed depends on the one with this key. */
-    boolean isDependency(PlacementPolicy policy, ResourceKey key) {
-        return placements
-                .computeIfAbsent(
-                        key.namespace(),
-                        namespace ->
-                                readable(
-                                        objects.list(ResourceType.PLACEMENTS, namespace).stream(),
-                                        Placement::read))
-                .stream()
-                .filter(placement -> placement.spec().policy().equals(policy.display()))
-                .flatMap(placement -> placement.spec().dependencies().stream())
-                .anyMatch(dependency -> dependency.key(key.namespace()).equals(key));
+    /** Returns, for each dependency, the policies of the placed objects that need it. */
+    private SetMultimap<ResourceKey, String> dependencyPolicies(Namespace namespace) {
+        return dependencies.computeIfAbsent(
+                namespace,
+                _ -> {
+                    SetMultimap<ResourceKey, String> byKey = HashMultimap.create();
+                    for (Placement placement :
+                            readable(
+                                    objects.list(ResourceType.PLACEMENTS, namespace).stream(),
+                                    Placement::read)) {
+                        placement
+                                .spec()
+                                .dependencies()
+                                .forEach(dependency ->
+                                        byKey.put(
+                                                dependency.key(namespace),
+                                                placement.spec().policy()));
+                    }
+                    return byKey;
+                });
     }
 
     /** Skips the objects that the loops skip too, and report. */

@@ -1,5 +1,6 @@
 package dev.portolan.api.kube.verb;
 
+import dev.portolan.api.kube.verb.OverrideScope.Placing;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.schema.ServedKind;
@@ -7,6 +8,7 @@ import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.override.MemberVariables;
 import dev.portolan.model.override.OverrideTarget;
+import dev.portolan.model.policy.OverridePolicies;
 import dev.portolan.model.policy.OverrideResult;
 import dev.portolan.model.policy.OverrideRule;
 import dev.portolan.model.policy.Overrides;
@@ -16,8 +18,6 @@ import dev.portolan.model.policy.ResourceSelector;
 import dev.portolan.model.policy.VariantCache;
 import dev.portolan.model.policy.VolumeAffinity;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.DocumentException;
-import dev.portolan.model.resource.ResourceKey;
 
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -31,9 +31,8 @@ import java.util.stream.Stream;
  * Applies overrides for the current members during one write, and refuses the write if a copy would
  * be broken or forbidden. Not thread-safe.
  *
- * <p>A broken copy is refused only if the policy is in effect for the object, and the write is what
- * breaks it. A forbidden copy is always refused, since the policy can take effect without a further
- * write.
+ * <p>A broken copy is refused only if a policy propagates the object, and the write is what breaks
+ * it. A forbidden copy is always refused, since the policy can take effect without a further write.
  */
 final class OverrideTrial {
     /** The different copies that one write may have to render, and their total size. */
@@ -49,29 +48,31 @@ final class OverrideTrial {
 
     private static final int MAX_WARNINGS = 5;
 
-    /** A policy that has overrides, in stored and decoded form, and an object. */
-    record Subject(Document stored, PlacementPolicy policy, Document object) {
-        /** Returns empty if the policy has no overrides, or is unreadable and so has no effect. */
-        static Optional<Subject> of(Document stored, Document object) {
-            try {
-                return Overrides.readPolicy(stored)
-                        .map(policy -> new Subject(stored, policy, object));
-            } catch (DocumentException e) {
-                return Optional.empty();
-            }
+    /**
+     * An object with the policies whose rules change it.
+     *
+     * @param placing empty if no policy propagates the object yet
+     */
+    record Subject(Optional<Placing> placing, OverridePolicies others, Document object) {
+        Optional<PlacementPolicy> policy() {
+            return placing.map(Placing::policy);
         }
 
         Overrides overrides() {
-            return policy.selects(object)
-                    ? Overrides.forPlaced(policy, object)
-                    : Overrides.forDependency(policy, object);
+            return others.after(
+                    placing.map(found -> found.overridesFor(object)).orElse(Overrides.NONE),
+                    object);
         }
     }
 
-    private record VariantKey(List<String> rules, Optional<MemberVariables> member) {}
+    private record VariantKey(List<Integer> rules, Optional<MemberVariables> member) {}
 
     private final ResourceRequest request;
     private final Document written;
+
+    /** The names of the rules in the written object, if it is a policy. */
+    private final List<String> writtenRules;
+
     private final OverrideScope scope;
     private final OverriddenCopyCheck check;
     private final VariantCache variants = new VariantCache();
@@ -84,10 +85,12 @@ final class OverrideTrial {
     OverrideTrial(
             ResourceRequest request,
             Document written,
+            List<OverrideRule> writtenRules,
             OverrideScope scope,
             OverriddenCopyCheck check) {
         this.request = request;
         this.written = written;
+        this.writtenRules = writtenRules.stream().map(OverrideRule::name).toList();
         this.scope = scope;
         this.check = check;
     }
@@ -105,23 +108,25 @@ final class OverrideTrial {
         if (!overrides.hasRules()) {
             return;
         }
-        matches += (long) overrides.rules().size() * scope.members(subject).size();
+        List<MemberCluster> members =
+                scope.members(subject.placing(), subject.object().namespace());
+        matches += (long) overrides.rules().size() * members.size();
         if (!isWithinLimits()) {
             return;
         }
         noteContainers(subject, overrides.rules(), subject.object());
         Set<VariantKey> seen = new HashSet<>();
-        for (MemberCluster member : scope.members(subject)) {
+        for (MemberCluster member : members) {
             Overrides.Variant variant = variants.variant(overrides, member);
-            List<String> names = variant.rules().stream().map(OverrideRule::name).toList();
-            if (!names.isEmpty() && seen.add(new VariantKey(names, variant.member()))) {
+            if (!variant.rules().isEmpty()
+                    && seen.add(new VariantKey(overrides.positionsOf(variant), variant.member()))) {
                 copies++;
-                bytes += subject.object().weight();
+                bytes += overrides.bytesPerCopy(subject.object());
                 if (!isWithinLimits()) {
                     return;
                 }
                 boolean validates = seen.size() <= MAX_VALIDATED_PER_OBJECT;
-                tryCopy(kind, subject, before, member, variant.rules(), validates);
+                tryCopy(kind, subject, before, member, overrides.only(variant.rules()), validates);
             }
         }
     }
@@ -131,42 +136,86 @@ final class OverrideTrial {
             Subject subject,
             Optional<Subject> before,
             MemberCluster member,
-            List<OverrideRule> rules,
+            Overrides overrides,
             boolean validates) {
         Document template = subject.object();
-        OverrideResult result = new Overrides(rules).apply(template, member);
+        List<OverrideRule> rules = overrides.rules();
+        OverrideResult result = overrides.apply(template, member);
         if (result instanceof OverrideResult.Applied(Document copy)) {
             noteContainers(subject, rules, copy);
         }
         Function<Document, Optional<String>> defect =
                 copy -> defect(kind, subject, copy, validates);
         if (problem(result, defect).isPresent()
-                && (scope.places(subject.policy(), template)
-                        || scope.isDependency(subject.policy(), key(kind, template)))) {
+                && subject.policy()
+                        .map(policy -> scope.propagates(policy, kind.type(), template))
+                        .orElse(true)) {
             OverrideResult.Failed failed = blame(template, member, rules, defect);
-            if (before.filter(old -> isBroken(kind, old, member)).isEmpty()) {
+            if (subject.placing().isPresent()
+                    && before.filter(old -> isBroken(kind, old, member)).isEmpty()) {
                 throw refusal(subject, failed);
             }
             warnings.add(message(subject, failed));
         }
         Function<Document, Optional<String>> denial =
                 copy ->
-                        check.denial(
-                                request, kind, template, copy, PolicyAuthor.of(subject.stored()));
+                        accountable(subject, overrides)
+                                .flatMap(authored ->
+                                        check
+                                                .exceedsAuthors(
+                                                        kind, template, copy, authored, member)
+                                                .stream())
+                                .findFirst()
+                                .or(() ->
+                                        check.policyDenial(request.caller(), kind, template, copy));
         if (result instanceof OverrideResult.Applied && problem(result, denial).isPresent()) {
             throw refusal(subject, blame(template, member, rules, denial));
         }
     }
 
+    /**
+     * Returns the rules with each assignment of authors that must be authorized. The rules of a
+     * written policy need the rights of both its author and the caller. A right that another policy
+     * lacks does not block that write.
+     */
+    private Stream<Overrides> accountable(Subject subject, Overrides overrides) {
+        if (isWritten(subject)) {
+            return Stream.of(overrides);
+        }
+        Overrides own = overrides.only(ofWritten(overrides.rules()));
+        var caller = new PolicyAuthor(request.caller().user(), request.caller().groups());
+        return Stream.of(own.writtenBy(Optional.of(caller)), own)
+                .map(Overrides::authors)
+                .distinct()
+                .map(authors -> new Overrides(overrides.rules(), false, authors));
+    }
+
+    private boolean isWritten(Subject subject) {
+        return written.equals(subject.object());
+    }
+
+    private List<OverrideRule> ofWritten(List<OverrideRule> rules) {
+        return rules.stream().filter(rule -> writtenRules.contains(rule.name())).toList();
+    }
+
     /** The write of a template shows all objects of a rule only if the rule selects it by name. */
     private void noteContainers(Subject subject, List<OverrideRule> rules, Document object) {
-        PlacementPolicy policy = subject.policy();
-        containers.add(
-                policy.display(),
-                written.equals(subject.stored())
-                        ? rules
-                        : rules.stream().filter(rule -> selectsOneWorkload(policy, rule)).toList(),
-                object);
+        if (isWritten(subject)) {
+            subject.policy()
+                    .ifPresent(policy ->
+                            containers.add(
+                                    policy.display(),
+                                    rules.stream()
+                                            .filter(rule ->
+                                                    selectsOneWorkload(policy, rule)
+                                                            && policy.spec()
+                                                                    .overrides()
+                                                                    .contains(rule))
+                                            .toList(),
+                                    object));
+        } else {
+            containers.add(display(written), ofWritten(rules), object);
+        }
     }
 
     private static boolean selectsOneWorkload(PlacementPolicy policy, OverrideRule rule) {
@@ -181,11 +230,16 @@ final class OverrideTrial {
 
     private Optional<String> defect(
             ServedKind kind, Subject subject, Document copy, boolean validates) {
-        if (subject.policy().spec().replicas().mode() == ReplicaRule.Mode.Divide
+        if (subject.policy()
+                        .filter(policy ->
+                                policy.spec().replicas().mode() == ReplicaRule.Mode.Divide)
+                        .isPresent()
                 && !copy.at("spec", "replicas").equals(subject.object().at("spec", "replicas"))) {
             return Optional.of("it cannot change spec.replicas under mode Divide");
         }
-        if (subject.policy().spec().volumeAffinity() == VolumeAffinity.Required
+        if (subject.policy()
+                        .filter(policy -> policy.spec().volumeAffinity() == VolumeAffinity.Required)
+                        .isPresent()
                 && OverrideTarget.mountsClaims(copy)
                 && !OverrideTarget.mountsClaims(subject.object())) {
             return Optional.of(Overrides.UNPINNED_CLAIM);
@@ -194,7 +248,7 @@ final class OverrideTrial {
     }
 
     private boolean isBroken(ServedKind kind, Subject subject, MemberCluster member) {
-        return OverrideScope.mayUse(subject.policy(), member)
+        return subject.policy().map(policy -> OverrideScope.mayUse(policy, member)).orElse(true)
                 && problem(
                                 subject.overrides().apply(subject.object(), member),
                                 copy -> defect(kind, subject, copy, true))
@@ -238,13 +292,16 @@ final class OverrideTrial {
                 problem(whole, test).orElse("it was refused"));
     }
 
-    /** Only an administrator may skip the check, or padding would get any copy past it. */
+    /**
+     * A tenant's rules must be few enough to try. Other writes pass, and propagation checks their
+     * copies.
+     */
     private boolean isWithinLimits() {
         if (copies <= MAX_COPIES && bytes <= MAX_BYTES && matches <= MAX_MATCHES) {
             return true;
         }
         String message = "the overrides yield too many or too large copies to check";
-        if (!request.caller().inAdministratorsGroup()) {
+        if (!request.caller().inAdministratorsGroup() && !writtenRules.isEmpty()) {
             throw invalid(
                     StatusCause.forbidden(
                             "spec", message + "; select fewer objects in each policy"));
@@ -254,32 +311,32 @@ final class OverrideTrial {
     }
 
     private ApiException refusal(Subject subject, OverrideResult.Failed failed) {
-        int index =
-                subject.policy().spec().overrides().stream()
-                        .map(OverrideRule::name)
-                        .toList()
-                        .indexOf(failed.rule());
-        String field = written.equals(subject.stored()) ? "spec.overrides[" + index + "]" : "spec";
+        int index = writtenRules.indexOf(failed.rule());
+        String field = index >= 0 ? "spec.overrides[" + index + "]" : "spec";
         return invalid(StatusCause.invalid(field, message(subject, failed)));
     }
 
     private String message(Subject subject, OverrideResult.Failed failed) {
-        Document object = subject.object();
-        String other =
-                written.equals(subject.stored())
-                        ? object.kind()
-                                + " "
-                                + (object.namespace().isNone() ? "" : object.namespace() + "/")
-                                + object.name()
-                        : subject.policy().display();
-        return other + ": " + failed.message();
+        Optional<String> other =
+                isWritten(subject)
+                        ? subject.policy()
+                                .filter(policy ->
+                                        policy.spec().overrides().stream()
+                                                .anyMatch(
+                                                        rule -> rule.name().equals(failed.rule())))
+                                .map(PlacementPolicy::display)
+                        : Optional.of(display(subject.object()));
+        return other.map(name -> name + ": ").orElse("") + failed.message();
+    }
+
+    private static String display(Document object) {
+        return object.kind()
+                + " "
+                + (object.namespace().isNone() ? "" : object.namespace() + "/")
+                + object.name();
     }
 
     private ApiException invalid(StatusCause cause) {
         return request.invalid(written.name(), cause);
-    }
-
-    private static ResourceKey key(ServedKind kind, Document object) {
-        return new ResourceKey(kind.type(), object.namespace(), object.name());
     }
 }

@@ -13,6 +13,7 @@ import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.validation.AdmissionCheck;
+import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceStore;
@@ -33,6 +34,7 @@ import java.util.random.RandomGenerator;
 public final class VerbDispatcher {
     private final RbacAuthorizer rbacAuthorizer;
     private final TranslationAdmission translation;
+    private final OverriddenCopyCheck copies;
     private final ReadHandler readHandler;
     private final CreateHandler createHandler;
     private final UpdateHandler updateHandler;
@@ -62,16 +64,13 @@ public final class VerbDispatcher {
         AdmissionCheck.ObjectLister objectLister = listerOf(store);
         var authorizer = new WriteAuthorizer(rbacAuthorizer, objectLister);
         this.translation = translations.create(store, dynamicAdmission.kinds(), this::handle);
+        this.copies = new OverriddenCopyCheck(authorizer, dynamic);
         AdmissionPipeline pipeline =
                 new AdmissionPipeline(
                         admissionChecks,
                         objectLister,
                         authorizer,
-                        new OverrideAdmission(
-                                objectLister,
-                                rbacAuthorizer,
-                                dynamic,
-                                new OverriddenCopyCheck(authorizer, dynamic)),
+                        new OverrideAdmission(objectLister, rbacAuthorizer, dynamic, copies),
                         translation,
                         dynamicAdmission.kinds());
         this.readHandler = new ReadHandler(store, clock);
@@ -165,6 +164,10 @@ public final class VerbDispatcher {
      */
     public boolean deleteAll(ResourceType type, BooleanSupplier stillWanted) {
         return namespaceDeleter.deleteAll(type, stillWanted);
+    }
+
+    public CopyAdmission copyAdmission() {
+        return copies;
     }
 
     private static AdmissionCheck.ObjectLister listerOf(ResourceStore store) {

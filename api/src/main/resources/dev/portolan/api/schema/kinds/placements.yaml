@@ -141,6 +141,18 @@ spec:
                         description: The assigned clusters and their replicas.
                         items: {$ref: dev.portolan.ClusterReplicas}
                       reason: {type: string, description: A summary of the decision.}
+                unhealthy:
+                  type: array
+                  description: The members in which the workload has had no ready replica, if its policy sets failover.
+                  items:
+                    type: object
+                    required: [cluster, since]
+                    properties:
+                      cluster: {$ref: dev.portolan.ClusterName, description: The name of the member cluster.}
+                      version: {type: string, description: A hash of the workload's spec in the member. The entry ends when it changes.}
+                      since: {type: string, format: date-time, description: The time since which no replica has stayed ready.}
+                      readySince: {type: string, format: date-time, description: The start of a recovery that has not yet lasted long enough to count.}
+                      failed: {type: boolean, description: Whether the member gets only the replicas that fit nowhere else.}
                 retainedVolumes:
                   type: array
                   description: The number of replicas with volumes, for each cluster that is assigned fewer now. Replicas resume there.

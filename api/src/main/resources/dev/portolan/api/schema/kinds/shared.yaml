@@ -141,6 +141,7 @@ dev.portolan.ResourceSelector:
     labelSelector:
       description: A selector over the labels of the objects.
       $ref: dev.portolan.LabelSelector
+    namespace: {type: string, minLength: 1, maxLength: 63, description: The namespace of the objects. Defaults to all that the policy reaches.}
 dev.portolan.PlacementSelector:
   type: object
   properties:
@@ -165,7 +166,7 @@ dev.portolan.MetadataOverride:
       items: {type: string}
 dev.portolan.OverrideRule:
   type: object
-  description: "One set of changes. They apply in this order: images, env, args, labels, annotations, jsonPatch."
+  description: "One set of changes. They apply in this order: images, env, args, labels, annotations, embedded, jsonPatch."
   required: [name]
   properties:
     name: {type: string, minLength: 1, maxLength: 253, description: "The rule's name, unique in the policy. Conditions and errors refer to it."}
@@ -174,7 +175,7 @@ dev.portolan.OverrideRule:
       $ref: dev.portolan.ClusterAffinity
     resourceSelectors:
       type: array
-      description: "The objects to change, among those that the policy places and their dependencies, such as ConfigMaps. Defaults to the objects that the policy places."
+      description: "The objects to change, among those that the policy selects and, in a placement policy, their dependencies, such as ConfigMaps. Defaults to the objects that the policy selects."
       items: {$ref: dev.portolan.ResourceSelector}
     images:
       type: array
@@ -221,6 +222,26 @@ dev.portolan.OverrideRule:
     annotations:
       description: Changes to the annotations of the object, not of its pods.
       $ref: dev.portolan.MetadataOverride
+    embedded:
+      type: array
+      description: Patches of YAML or JSON documents in strings, such as the files of a ConfigMap or Secret.
+      items:
+        type: object
+        required: [path, format, patch]
+        properties:
+          path: {type: string, description: "The JSON pointer of the string, such as /data/config.yaml."}
+          format: {type: string, enum: [YAML, JSON], description: The language of the document.}
+          patch:
+            type: array
+            description: The operations, as in a JSON patch.
+            items:
+              type: object
+              required: [op, path]
+              properties:
+                op: {type: string, enum: [add, remove, replace], description: The operation.}
+                path: {type: string, description: "A JSON pointer inside the document, such as /database/host."}
+                value: {x-kubernetes-preserve-unknown-fields: true, description: The value for add and replace.}
+                valueExpression: {type: string, description: "A CEL expression that returns the value. It has the same variables as in env."}
     jsonPatch:
       type: array
       description: A JSON patch (RFC 6902) of the object as it was written, without defaults. Of the metadata, it can change only labels and annotations.
@@ -391,6 +412,11 @@ dev.portolan.PlacementPolicySpec:
     evictUnmatched:
       type: boolean
       description: "If true, copies leave a cluster that clusterAffinity no longer allows even if they fit nowhere else. Replicas that their volumes pin still stay."
+    failover:
+      type: object
+      description: If present, replicas leave a Ready member in which none of them is ready. Replicas that their volumes pin stay.
+      properties:
+        unhealthyAfter: {$ref: dev.portolan.Duration, description: "The time for which a member may have no ready replica, from 10s to 24h. Defaults to 5m."}
     volumeAffinity:
       type: string
       enum: [Required, None]

@@ -1,7 +1,5 @@
 package dev.portolan.compat.migrate.karmada;
 
-import dev.portolan.api.schema.KindRegistry;
-import dev.portolan.api.schema.ServedKind;
 import dev.portolan.compat.migrate.SourceField;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -56,22 +54,6 @@ final class KarmadaInput {
                 .flatMap(selector -> templates(selector.kind()).stream().filter(selector::matches))
                 .distinct()
                 .toList();
-    }
-
-    /** Returns false if the kind is known to be cluster-scoped. */
-    boolean isNamespaced(KarmadaSelector selector) {
-        return KindRegistry.federation()
-                .byKind(selector.apiVersion(), selector.kind())
-                .map(ServedKind::namespaced)
-                .orElseGet(() ->
-                        templates("CustomResourceDefinition").stream()
-                                .noneMatch(definition ->
-                                        definition
-                                                        .text("spec", "names", "kind")
-                                                        .equals(selector.kind())
-                                                && definition
-                                                        .text("spec", "scope")
-                                                        .equals("Cluster")));
     }
 
     /** Returns the namespace in which kubectl would create a namespaced object. */

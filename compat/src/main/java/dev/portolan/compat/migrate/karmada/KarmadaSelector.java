@@ -20,6 +20,17 @@ import java.util.Optional;
  * @param namespace {@link Namespace#NONE} for all
  */
 record KarmadaSelector(Namespace namespace, ResourceSelector selector) {
+    /** The built-in kinds that run pods. */
+    static final List<KarmadaSelector> WORKLOADS =
+            List.of(
+                    ofKind("apps/v1", "Deployment"),
+                    ofKind("apps/v1", "StatefulSet"),
+                    ofKind("apps/v1", "DaemonSet"),
+                    ofKind("apps/v1", "ReplicaSet"),
+                    ofKind("batch/v1", "Job"),
+                    ofKind("batch/v1", "CronJob"),
+                    ofKind("v1", "Pod"));
+
     /** Karmada's implicit priorities, the lowest first. */
     enum Specificity {
         KIND,

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.compat.migrate.SourceField;
 import dev.portolan.model.override.ArgsOverride;
+import dev.portolan.model.override.EmbeddedOverride;
 import dev.portolan.model.override.MetadataOverride;
 import dev.portolan.model.override.PatchOperation;
 import dev.portolan.model.patch.JsonPatch;
@@ -16,6 +17,7 @@ import dev.portolan.model.resource.Json;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -33,24 +35,30 @@ final class Overriders {
     private static final String REMOVE = "remove";
     private static final String REPLACE = "replace";
 
+    /**
+     * A native rule without its name and selectors.
+     *
+     * @param only the one object for which the rule was written; empty for all selected objects
+     */
+    record Rule(ObjectNode json, Optional<Document> only) {}
+
     private Overriders() {}
 
     /**
      * @param rule holds {@code targetCluster} and {@code overriders}
      * @param selected the templates of the input that the override policy selects
      */
-    static List<OverridePolicy.Rule> translate(SourceField rule, List<Document> selected) {
+    static List<Rule> translate(SourceField rule, List<Document> selected) {
         SourceField overriders = rule.get("overriders");
         ObjectNode header = Json.mapper().createObjectNode();
         if (rule.get("targetCluster").isSet()) {
             header.set("clusters", ClusterSelectors.affinity(rule.get("targetCluster")));
         }
-        List<OverridePolicy.Rule> rules = new ArrayList<>();
+        List<Rule> rules = new ArrayList<>();
         ContainerOverriders.commandPatches(overriders.get("commandOverrider"), selected)
                 .forEach((object, patch) ->
                         rules.add(
-                                new OverridePolicy.Rule(
-                                        rule,
+                                new Rule(
                                         header.deepCopy().set("jsonPatch", patch),
                                         Optional.of(object))));
         ObjectNode json = header.deepCopy();
@@ -65,14 +73,10 @@ final class Overriders {
                 json,
                 "annotations",
                 metadata(overriders.get("annotationsOverrider"), "annotations", selected));
-        overriders
-                .get("fieldOverrider")
-                .lostIfSet(
-                        "Portolan cannot patch JSON or YAML inside a string; replace the whole"
-                                + " string with jsonPatch");
+        setUnlessEmpty(json, "embedded", embedded(overriders.get("fieldOverrider")));
         setUnlessEmpty(json, "jsonPatch", plaintext(overriders.get("plaintext"), selected));
         if (!json.equals(header)) {
-            rules.add(new OverridePolicy.Rule(rule, json, Optional.empty()));
+            rules.add(new Rule(json, Optional.empty()));
         }
         return rules;
     }
@@ -174,6 +178,41 @@ final class Overriders {
         return true;
     }
 
+    private static ArrayNode embedded(SourceField overriders) {
+        ArrayNode changes = Json.mapper().createArrayNode();
+        for (SourceField overrider : overriders.items()) {
+            String format = overrider.get("yaml").isSet() ? "yaml" : "json";
+            if (format.equals("yaml")) {
+                overrider.get("json").lostIfSet("a string holds either YAML or JSON");
+            }
+            ObjectNode change =
+                    changes.objectNode()
+                            .put("path", overrider.get("fieldPath").text())
+                            .put("format", format.toUpperCase(Locale.ROOT));
+            withOperator(overrider.get(format), ADD, REMOVE, REPLACE)
+                    .forEach(step ->
+                            change.withArrayProperty("patch").add(operation(step, "subPath")));
+            if (isValid(change, EmbeddedOverride.class, overrider)) {
+                changes.add(change);
+            }
+        }
+        return changes;
+    }
+
+    private static ObjectNode operation(SourceField overrider, String pathField) {
+        String operator = overrider.get("operator").text();
+        ObjectNode operation =
+                Json.mapper()
+                        .createObjectNode()
+                        .put("op", operator)
+                        .put("path", overrider.get(pathField).text());
+        JsonNode value = overrider.get("value").take();
+        if (!operator.equals(REMOVE) && !value.isMissingNode()) {
+            operation.set("value", value);
+        }
+        return operation;
+    }
+
     private static ArrayNode plaintext(SourceField overriders, List<Document> selected) {
         ArrayNode patch = Json.mapper().createArrayNode();
         List<ObjectNode> copies =
@@ -181,15 +220,7 @@ final class Overriders {
                         ? selected.stream().map(Overriders::patchTarget).toList()
                         : List.of();
         for (SourceField overrider : withOperator(overriders, ADD, REMOVE, REPLACE)) {
-            String operator = overrider.get("operator").text();
-            ObjectNode operation =
-                    patch.objectNode()
-                            .put("op", operator)
-                            .put("path", overrider.get("path").text());
-            JsonNode value = overrider.get("value").take();
-            if (!operator.equals(REMOVE) && !value.isMissingNode()) {
-                operation.set("value", value);
-            }
+            ObjectNode operation = operation(overrider, "path");
             if (isValid(operation, PatchOperation.class, overrider)) {
                 copies.forEach(copy -> tryOut(operation, copy, overrider));
                 patch.add(operation);

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.compat.migrate.ExportedObjects;
 import dev.portolan.compat.migrate.Migration;
 import dev.portolan.compat.migrate.SourceField;
+import dev.portolan.model.policy.FailoverRule;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -16,12 +17,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The translation of PropagationPolicies and ClusterPropagationPolicies, with the override policies
- * folded in. One of them becomes several if its selectors differ in namespace or specificity.
+ * The translation of PropagationPolicies and ClusterPropagationPolicies, and then of the override
+ * policies. A propagation policy becomes several if its selectors differ in namespace or
+ * specificity.
  */
 final class PropagationPolicies {
     static final String ADOPTION_ADVICE =
@@ -35,7 +37,9 @@ final class PropagationPolicies {
                     .toList();
 
     private static final Set<String> WORKLOAD_KINDS =
-            Set.of("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "Job", "CronJob", "Pod");
+            KarmadaSelector.WORKLOADS.stream()
+                    .map(KarmadaSelector::kind)
+                    .collect(Collectors.toUnmodifiableSet());
 
     /** In Karmada, every namespaced policy outranks every cluster-scoped one. */
     private static final int CLUSTER_POLICY_OFFSET = -1_000_000_000;
@@ -44,7 +48,8 @@ final class PropagationPolicies {
 
     private final KarmadaInput input;
     private final Migration migration;
-    private final List<OverridePolicy> overrides;
+    private final List<SourceField> overrides;
+    private final List<OverridePolicyTranslation.Placed> placed = new ArrayList<>();
     private final Set<String> usedNames = new HashSet<>();
 
     /** The selectors of one native policy. */
@@ -56,10 +61,7 @@ final class PropagationPolicies {
     private PropagationPolicies(KarmadaInput input, Migration migration) {
         this.input = input;
         this.migration = migration;
-        this.overrides =
-                input.karmadaObjects("ClusterOverridePolicy", "OverridePolicy").stream()
-                        .map(source -> new OverridePolicy(source, input))
-                        .toList();
+        this.overrides = input.karmadaObjects("ClusterOverridePolicy", "OverridePolicy");
     }
 
     static void translate(KarmadaInput input, Migration migration) {
@@ -70,7 +72,11 @@ final class PropagationPolicies {
                 policies.usedNames.add(
                         KarmadaInput.scopeOf(source) + "/" + source.object().name()));
         sources.forEach(policies::translate);
-        policies.overrides.forEach(OverridePolicy::reportIfUnused);
+        for (SourceField source : policies.overrides) {
+            new OverridePolicyTranslation(source, policies.placed)
+                    .translate(input)
+                    .ifPresent(policy -> migration.add(policy, source));
+        }
     }
 
     private void translate(SourceField source) {
@@ -83,27 +89,30 @@ final class PropagationPolicies {
         ObjectNode rules =
                 PlacementRules.translate(spec.get("placement"), input.selectedBy(selectors));
         addPropagation(spec, rules);
+        addFailover(spec.get("failover", "application"), rules);
         reportDifferences(spec, selectors, rules);
         reportDependencies(spec, selectors);
         reportUntranslated(spec);
-        boolean withDependencies = spec.get("propagateDeps").isTrue();
+        for (KarmadaSelector selector : selectors) {
+            placed.add(new OverridePolicyTranslation.Placed(selector, rules.has("replicas")));
+            if (spec.get("propagateDeps").isTrue()) {
+                DEPENDENCIES.forEach(kind ->
+                        placed.add(
+                                new OverridePolicyTranslation.Placed(
+                                        new KarmadaSelector(selector.namespace(), kind.selector()),
+                                        false)));
+            }
+        }
         int priority = basePriority(source);
         boolean hasOwnName = true;
-        for (Part part : split(selectors, withDependencies)) {
+        for (Part part : split(selectors)) {
             boolean keepsName = hasOwnName && part.namespace().equals(KarmadaInput.scopeOf(source));
             hasOwnName &= !keepsName;
             ObjectNode policy = header(source, part, keepsName);
             ObjectNode target = policy.putObject("spec");
             target.set("resourceSelectors", KarmadaSelector.toJson(part.selectors()));
             target.put("priority", priority + part.specificity().ordinal()).setAll(rules);
-            var placed =
-                    new OverridePolicy.Placed(
-                            part.namespace(),
-                            part.selectors(),
-                            withDependencies ? DEPENDENCIES : List.of(),
-                            rules.has("replicas"));
-            OverridePolicy.fold(overrides, placed)
-                    .forEach(rule -> target.withArrayProperty("overrides").add(rule));
+
             migration.add(Document.wrap(policy), source);
         }
     }
@@ -118,26 +127,13 @@ final class PropagationPolicies {
         return priority * 10 + (KarmadaInput.scopeOf(source).isNone() ? CLUSTER_POLICY_OFFSET : 0);
     }
 
-    private List<Part> split(List<KarmadaSelector> selectors, boolean withDependencies) {
+    private static List<Part> split(List<KarmadaSelector> selectors) {
         Map<Part, List<KarmadaSelector>> groups = new LinkedHashMap<>();
         for (KarmadaSelector selector : selectors) {
-            Set<Namespace> namespaces = new TreeSet<>(Set.of(selector.namespace()));
-            if (selector.namespace().isNone() && input.isNamespaced(selector)) {
-                // Portolan's override rules cannot name a namespace, so one with overrides of its
-                // own needs its own policy.
-                List<KarmadaSelector> reached =
-                        Stream.concat(
-                                        Stream.of(selector),
-                                        withDependencies ? DEPENDENCIES.stream() : Stream.empty())
-                                .toList();
-                overrides.forEach(
-                        override -> namespaces.addAll(override.namespacesAffecting(reached)));
-            }
-            namespaces.forEach(namespace ->
-                    groups.computeIfAbsent(
-                                    new Part(namespace, selector.specificity(), List.of()),
-                                    _ -> new ArrayList<>())
-                            .add(selector));
+            groups.computeIfAbsent(
+                            new Part(selector.namespace(), selector.specificity(), List.of()),
+                            _ -> new ArrayList<>())
+                    .add(selector);
         }
         return groups.entrySet().stream()
                 .map(group ->
@@ -193,6 +189,36 @@ final class PropagationPolicies {
         }
     }
 
+    private static void addFailover(SourceField application, ObjectNode rules) {
+        if (!application.isMap()) {
+            return;
+        }
+        ObjectNode failover = rules.putObject("failover");
+        SourceField toleration = application.get("decisionConditions", "tolerationSeconds");
+        if (toleration.isSet()) {
+            long seconds =
+                    Math.clamp(
+                            toleration.number(),
+                            FailoverRule.MIN_TOLERANCE.toSeconds(),
+                            FailoverRule.MAX_TOLERANCE.toSeconds());
+            if (seconds != toleration.number()) {
+                toleration.changed("is out of range, and counts as " + seconds);
+            }
+            failover.put("unhealthyAfter", seconds + "s");
+        }
+        application.changed(
+                "Portolan moves replicas only if none is ready in a member, and avoids that member"
+                        + " until the pod template changes");
+        String purge = "the old pods stop when their replacements are ready";
+        application.get("gracePeriodSeconds").unneeded("is left out: " + purge);
+        if (!Set.of("", "Gracefully", "Graciously").contains(application.get("purgeMode").text())) {
+            application.get("purgeMode").lost(purge);
+        }
+        application
+                .get("statePreservation")
+                .lostIfSet("Portolan passes no status on to the next member");
+    }
+
     private static void reportDifferences(
             SourceField spec, List<KarmadaSelector> selectors, ObjectNode rules) {
         if (rules.has("replicas")
@@ -244,7 +270,7 @@ final class PropagationPolicies {
                                                 .formatted(object.kind(), object.name())));
         for (SourceField name : spec.get("dependentOverrides").items()) {
             String wanted = name.text();
-            if (overrides.stream().noneMatch(override -> override.name().equals(wanted))) {
+            if (overrides.stream().noneMatch(override -> override.object().name().equals(wanted))) {
                 name.lost("names no override policy of the input");
             }
         }
@@ -273,10 +299,7 @@ final class PropagationPolicies {
         spec.get("activationPreference").lostIfSet("a change of the policy takes effect at once");
         spec.get("schedulePriority").lostIfSet("set priorityClassName in the workloads' pods");
         SourceField failover = spec.get("failover");
-        failover.get("application")
-                .lostIfSet(
-                        "Portolan moves the replicas that a member refuses or keeps pending for"
-                                + " five minutes, but not those that start and are unhealthy");
+
         failover.get("cluster", "statePreservation")
                 .lostIfSet("Portolan passes no status on to the next member");
         if (!Set.of("", "Gracefully", "Graciously")

@@ -5,6 +5,8 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.policy.OverridePolicies;
+import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.PlacementQuota;
 import dev.portolan.model.quantity.ResourceVector;
@@ -301,6 +303,21 @@ public final class ClusterCache {
 
     public Map<ResourceKey, PlacementPolicy> policies() {
         return policies;
+    }
+
+    public OverridePolicies overridePolicies(Namespace namespace) {
+        return OverridePolicies.in(namespace, this::list);
+    }
+
+    /** Returns the rules for a template; none unless a policy places it. */
+    public Overrides overridesOf(Document template) {
+        OverridePolicies others = overridePolicies(template.namespace());
+        return others.isEmpty() && !matcher().hasOverrides(template.namespace())
+                ? Overrides.NONE
+                : matcher()
+                        .match(template)
+                        .map(policy -> others.forPlaced(policy, template))
+                        .orElse(Overrides.NONE);
     }
 
     public PolicyMatcher matcher() {

@@ -76,7 +76,8 @@ public final class ModelInterner {
                                 internAll(status.nominated()),
                                 status.preempted(),
                                 List.of(),
-                                internAll(status.retainedVolumes()))));
+                                internAll(status.retainedVolumes()),
+                                status.unhealthy())));
     }
 
     Workload compact(Workload workload) {

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +44,7 @@ public final class WorkloadCache {
     private final ChangeTracker changes;
     private final TreeMap<ResourceKey, ResourceKey> templateKeys = new TreeMap<>();
     private final Map<ResourceKey, Workload> parsed = new HashMap<>();
+    private final Set<ResourceKey> patched = new HashSet<>();
     private final PluginResponseCache pluginResponses = new PluginResponseCache();
     private final ModelInterner interner = new ModelInterner();
 
@@ -78,7 +80,7 @@ public final class WorkloadCache {
 
     public void clear() {
         templateKeys.clear();
-        parsed.clear();
+        parsed.clear(); patched.clear();
         byPriority.clear();
         namesakes.clear();
         gangMembers.clear();
@@ -144,10 +146,18 @@ public final class WorkloadCache {
         return workload != null
                 && workload.request().pods() > 0
                 && (workload.dependencies().contains(object.key())
+                        || mayBePatched(placement)
                         || template(placement)
                                 .filter(template ->
                                         WorkloadReader.mayUseImplicitly(template.content(), object))
                                 .isPresent());
+    }
+
+    /**
+     * Returns true if overrides may change what a workload's pods need, as of its last decision.
+     */
+    public boolean mayBePatched(ResourceKey placement) {
+        return patched.contains(placement);
     }
 
     /** Returns the template to place; empty if it is missing, terminating, or a finished Job. */
@@ -174,6 +184,12 @@ public final class WorkloadCache {
                     gangSize(workload) + 1L,
                     WorkloadLimits.MAX_GANG_SIZE,
                     "workloads");
+        }
+        if (workload.request().pods() > 0
+                && cache.overridesOf(template.content()).mayChangeScheduling(template.content())) {
+            patched.add(placement);
+        } else {
+            patched.remove(placement);
         }
         Workload previous = parsed.put(placement, workload);
         if (!workload.equals(previous)) {
@@ -277,6 +293,7 @@ public final class WorkloadCache {
 
     public void forget(ResourceKey placement) {
         pluginResponses.forget(placement);
+        patched.remove(placement);
         Workload previous = parsed.remove(placement);
         if (previous != null) {
             unindex(placement, previous);

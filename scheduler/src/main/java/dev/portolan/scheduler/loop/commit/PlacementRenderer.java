@@ -290,7 +290,8 @@ public final class PlacementRenderer {
                 nominated,
                 Math.min(before.preempted(), plan.unplaced()),
                 pluginResponses,
-                existing.map(current -> retainedVolumes(current, plan)).orElse(List.of()));
+                existing.map(current -> retainedVolumes(current, plan)).orElse(List.of()),
+                before.unhealthy());
     }
 
     /**

@@ -1,5 +1,7 @@
 package dev.portolan.scheduler.loop.queue;
 
+import dev.portolan.model.policy.Overrides;
+import dev.portolan.model.policy.PolicyLimits;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -97,16 +99,13 @@ final class DecisionCostEstimator {
 
     /** Copying a template for its overrides is cheaper than a decision, which also writes it. */
     private long overrideCost(Document template) {
-        if (!cache.matcher().hasOverrides(template.namespace())) {
-            return 0;
-        }
-        return cache.matcher()
-                        .match(template)
-                        .map(policy ->
-                                OverrideEvaluator.estimateBytes(
-                                        template, policy, cache.members().size()))
-                        .orElse(0L)
-                / OVERRIDDEN_BYTES_PER_UNIT;
+        Overrides overrides = cache.overridesOf(template);
+        int members = cache.members().size();
+        return overrides.hasRules()
+                ? OverrideEvaluator.estimateBytes(template, overrides, members)
+                                / OVERRIDDEN_BYTES_PER_UNIT
+                        + PolicyLimits.selectorCost(overrides.rules()) * members / CEL_COST_PER_UNIT
+                : 0;
     }
 
     /**
@@ -115,7 +114,10 @@ final class DecisionCostEstimator {
      */
     private long namespaceCost(Namespace namespace) {
         long scannedBytes =
-                Stream.of(ResourceType.PLACEMENT_POLICIES, ResourceType.SERVICES)
+                Stream.of(
+                                ResourceType.PLACEMENT_POLICIES,
+                                ResourceType.OVERRIDE_POLICIES,
+                                ResourceType.SERVICES)
                         .flatMap(type -> cache.list(type, namespace).stream())
                         .mapToLong(Document::weight)
                         .sum();

@@ -6,6 +6,7 @@ import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.autoscale.Autoscaler;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
@@ -21,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Determines which placements a watch event may invalidate. Routine status updates and measurement
@@ -76,7 +78,7 @@ public final class WatchEventClassifier {
             Scope clusterScope = classifyClusterEvent(event, cache);
             return AdoptableWorkloads.affectsDecisions(event) ? Scope.EVERYTHING : clusterScope;
         }
-        if (ClusterCache.isPolicy(type)) {
+        if (ClusterCache.isPolicy(type) || OverridePolicy.isType(type)) {
 
             Scope scope =
                     event.object().key().namespace().isNone() ? Scope.EVERYTHING : Scope.NAMESPACE;
@@ -188,7 +190,10 @@ public final class WatchEventClassifier {
                 && (differs(event, "spec", "clusters") || differs(event, "spec", "request"));
     }
 
-    /** Returns true if the members' reports of pods that they refuse to create have changed. */
+    /**
+     * Returns true if the members' reports of pods that they refuse to create, or the members in
+     * which the workload has failed, have changed.
+     */
     private static boolean refusalsDiffer(WatchEvent event) {
         return event.previous()
                 .filter(before -> !refusals(before).equals(refusals(event.object())))
@@ -196,7 +201,15 @@ public final class WatchEventClassifier {
     }
 
     private static List<JsonNode> refusals(StoredObject placement) {
-        return placement.content().at("status", "clusters").findValues("refusal");
+        return Stream.concat(
+                        placement.content().at("status", "clusters").findValues("refusal").stream(),
+                        placement
+                                .content()
+                                .at("status", "unhealthy")
+                                .valueStream()
+                                .filter(member -> member.path("failed").asBoolean())
+                                .map(member -> member.path("cluster")))
+                .toList();
     }
 
     private static boolean differsAsTemplate(WatchEvent event) {

@@ -152,9 +152,12 @@ public final class WorkQueue {
                 boolean isRelabelled =
                         WatchEventClassifier.differs(event, "metadata", "labels")
                                 || WatchEventClassifier.differs(event, "spec");
-                addEverythingExcept(policy ->
-                        !policy.decideAgain().whenClusterChanges()
-                                && !(isRelabelled && hasPatches(policy)));
+                addEverythingExcept(policy -> !policy.decideAgain().whenClusterChanges());
+                if (isRelabelled) {
+                    workloads.placementKeys().stream()
+                            .filter(workloads::mayBePatched)
+                            .forEach(queue::add);
+                }
             }
             case NAMESPACE -> queue.addAll(workloads.placementKeysIn(key.namespace()));
             case EVERYTHING -> addEverything();
@@ -162,9 +165,7 @@ public final class WorkQueue {
         return scope;
     }
 
-    private static boolean hasPatches(PlacementPolicy.Spec policy) {
-        return policy.overrides().stream().anyMatch(rule -> !rule.jsonPatch().isEmpty());
-    }
+    
 
     private boolean mayLackCapacity(ResourceKey key) {
         return cache.unplaced().contains(key)

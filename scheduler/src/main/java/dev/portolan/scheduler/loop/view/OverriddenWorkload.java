@@ -5,6 +5,7 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.Plan;
+import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.workload.Workload;
@@ -20,14 +21,15 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A workload whose policy has overrides, for as many decisions as its inputs stay the same.
- * Overrides that cannot change its demand are evaluated only for members that gain replicas, to see
- * whether they fail there. Not thread-safe.
+ * A workload that overrides select, for as many decisions as its inputs stay the same. Overrides
+ * that cannot change its demand are evaluated only for members that gain replicas, to see whether
+ * they fail there. Not thread-safe.
  */
 final class OverriddenWorkload {
     private final Document template;
     private final Workload workload;
     private final PlacementPolicy policy;
+    private final Overrides overrides;
     private final List<MemberCluster> members;
     private final OverrideEvaluator evaluator;
     private @Nullable Workload evaluated;
@@ -37,12 +39,14 @@ final class OverriddenWorkload {
             Document template,
             Workload workload,
             PlacementPolicy policy,
+            Overrides overrides,
             List<MemberCluster> members) {
         this.template = template;
         this.workload = workload;
         this.policy = policy;
+        this.overrides = overrides;
         this.members = members;
-        this.evaluator = new OverrideEvaluator(reader, template, workload, policy);
+        this.evaluator = new OverrideEvaluator(reader, template, workload, policy, overrides);
     }
 
     /** Compares by identity, which is enough for the repeated decisions of a search for victims. */
@@ -51,11 +55,13 @@ final class OverriddenWorkload {
             Document otherTemplate,
             Workload otherWorkload,
             PlacementPolicy otherPolicy,
+            Overrides otherOverrides,
             List<MemberCluster> otherMembers) {
         return template == otherTemplate
                 && workload == otherWorkload
                 && policy == otherPolicy
-                && members == otherMembers;
+                && members == otherMembers
+                && overrides.equals(otherOverrides);
     }
 
     /** Returns the workload with its demand on every member. */

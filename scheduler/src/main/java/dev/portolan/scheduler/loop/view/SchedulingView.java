@@ -7,6 +7,8 @@ import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.placement.Plan;
+import dev.portolan.model.policy.OverridePolicies;
+import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
@@ -126,23 +128,32 @@ public final class SchedulingView {
                 : overridden.get().decide(cache.placement(Placement.key(workload.ref())), decision);
     }
 
-    /** Returns empty unless the workload has pods and its policy has overrides. */
+    /** Returns empty unless the workload has pods and overrides select it. */
     private Optional<OverriddenWorkload> overridden(
             Supplier<Optional<Document>> templates, Workload workload, PlacementPolicy policy) {
-        if (policy.spec().overrides().isEmpty() || workload.request().pods() == 0) {
+        OverridePolicies others = cache.overridePolicies(workload.ref().namespace());
+        if ((policy.spec().overrides().isEmpty() && others.isEmpty())
+                || workload.request().pods() == 0) {
             return Optional.empty();
         }
         refresh();
         Document template = templates.get().orElse(null);
         List<MemberCluster> members = fleet.members();
-        if (template == null) {
+        Overrides overrides =
+                template == null ? Overrides.NONE : others.forPlaced(policy, template);
+        if (template == null || !overrides.hasRules()) {
             lastOverridden = Optional.empty();
         } else if (lastOverridden.isEmpty()
-                || !lastOverridden.get().isFor(template, workload, policy, members)) {
+                || !lastOverridden.get().isFor(template, workload, policy, overrides, members)) {
             lastOverridden =
                     Optional.of(
                             new OverriddenWorkload(
-                                    cache.workloadReader(), template, workload, policy, members));
+                                    cache.workloadReader(),
+                                    template,
+                                    workload,
+                                    policy,
+                                    overrides,
+                                    members));
         }
         return lastOverridden;
     }

@@ -17,9 +17,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Applies a policy's overrides to one template, and reads each member's {@link MemberDemand} from
- * the result. Members that get equal copies share one evaluation, and no copy is kept. Not
- * thread-safe.
+ * Applies overrides to one template, and reads each member's {@link MemberDemand} from the result.
+ * Members that get equal copies share one evaluation, and no copy is kept. Not thread-safe.
  */
 public final class OverrideEvaluator {
     /** The work allowed for one workload, as the bytes of template that are copied and read. */
@@ -46,26 +45,28 @@ public final class OverrideEvaluator {
      * @param workload the template as the reader parses it
      */
     public OverrideEvaluator(
-            WorkloadReader reader, Document template, Workload workload, PlacementPolicy policy) {
-        this.reader = reader.manifestOnly();
+            WorkloadReader reader,
+            Document template,
+            Workload workload,
+            PlacementPolicy policy,
+            Overrides overrides) {
+        this.reader = reader;
         this.template = template;
         this.workload = workload;
         this.policy = policy;
-        this.overrides = Overrides.forPlaced(policy, template);
+        this.overrides = overrides;
         this.mayChangeDemand = overrides.mayChangeScheduling(template);
         this.isDivided = policy.spec().replicas().mode() == ReplicaRule.Mode.Divide;
         byVariant.put(Overrides.Variant.UNCHANGED, _ -> MemberDemand.of(workload));
     }
 
     /** Returns an upper bound on the work for a template, in the unit of {@link #MAX_BYTES}. */
-    public static long estimateBytes(Document template, PlacementPolicy policy, int members) {
-        return Math.min(
-                MAX_BYTES,
-                Overrides.forPlaced(policy, template).maxVariants(members) * costOf(template));
+    public static long estimateBytes(Document template, Overrides overrides, int members) {
+        return Math.min(MAX_BYTES, overrides.maxVariants(members) * costOf(template, overrides));
     }
 
-    private static long costOf(Document template) {
-        return BYTES_PER_EVALUATION + template.weight();
+    private static long costOf(Document template, Overrides overrides) {
+        return BYTES_PER_EVALUATION + overrides.bytesPerCopy(template);
     }
 
     /** Returns false if the overrides matter to the scheduler only where they fail. */
@@ -101,7 +102,7 @@ public final class OverrideEvaluator {
     private Function<ClusterName, MemberDemand> evaluate(
             Overrides.Variant variant, MemberCluster member) {
         String lastRule = variant.rules().getLast().name();
-        spentBytes += costOf(template);
+        spentBytes += costOf(template, overrides);
         if (spentBytes > MAX_BYTES) {
             return mayChangeDemand
                     ? failure(
@@ -115,23 +116,25 @@ public final class OverrideEvaluator {
             case OverrideResult.Failed failed -> failure(failed.rule(), failed.problem());
             case OverrideResult.Applied(Document copy) ->
                     mayChangeDemand
-                            ? read(copy, lastPatchingRule(variant))
+                            ? read(copy, variant.lastPatchingRule())
                             : _ -> MemberDemand.of(workload);
         };
-    }
-
-    private static String lastPatchingRule(Overrides.Variant variant) {
-        return variant.rules().reversed().stream()
-                .filter(rule -> !rule.jsonPatch().isEmpty())
-                .findFirst()
-                .orElse(variant.rules().getLast())
-                .name();
     }
 
     private Function<ClusterName, MemberDemand> read(Document copy, String rule) {
         Workload overridden;
         try {
-            overridden = reader.read(copy);
+            boolean isRelabelled =
+                    !reader.pods(copy).labels().equals(reader.pods(template).labels())
+                            || !copy.at("spec", "serviceName")
+                                    .equals(template.at("spec", "serviceName"));
+            if (isRelabelled) {
+                spentBytes +=
+                        reader.services().apply(template.namespace()).stream()
+                                .mapToLong(Document::weight)
+                                .sum();
+            }
+            overridden = (isRelabelled ? reader : reader.withoutServices()).read(copy);
         } catch (DocumentException | IllegalArgumentException | ArithmeticException e) {
             return failure(rule, "the result is invalid: " + e.getMessage());
         }

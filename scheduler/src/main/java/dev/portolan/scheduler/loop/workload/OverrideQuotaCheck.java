@@ -4,6 +4,8 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.QuotaGrowth;
+import dev.portolan.model.policy.OverridePolicies;
+import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.quantity.ResourceVector;
@@ -26,15 +28,17 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Rejects a write to a PlacementPolicy or a template if, with the overrides that then apply, the
- * running pods of the namespace would grow beyond a PlacementQuota. The scheduler holds back new
- * replicas, but never stops running ones for a quota. Reads this node's state; for one write.
+ * Rejects a write to a PlacementPolicy, an OverridePolicy or a template if, with the overrides that
+ * then apply, the running pods of the namespace would grow beyond a PlacementQuota. The scheduler
+ * holds back new replicas, but never stops running ones for a quota. Reads this node's state; for
+ * one write.
  */
 final class OverrideQuotaCheck {
     private final ResourceStore store;
     private final Namespace namespace;
     private final List<PlacementPolicy> policies = new ArrayList<>();
     private final Map<ClusterName, MemberCluster> members = new TreeMap<>();
+    private OverridePolicies overridePolicies = OverridePolicies.NONE;
     private long spentBytes;
 
     private OverrideQuotaCheck(ResourceStore store, Namespace namespace) {
@@ -66,7 +70,12 @@ final class OverrideQuotaCheck {
                                         .stream())
                         .toList();
         List<Document> placements = list(ResourceType.PLACEMENTS, namespace);
-        if (Stream.concat(stored.stream(), Stream.of(written))
+        Optional<OverridePolicy> overriding =
+                OverridePolicy.isType(type) ? OverridePolicy.tryRead(written) : Optional.empty();
+        OverridePolicies before = OverridePolicies.in(namespace, store);
+        overridePolicies = overriding.map(before::with).orElse(before);
+        if (overridePolicies.isEmpty()
+                && Stream.concat(stored.stream(), Stream.of(written))
                         .allMatch(policy -> policy.at("spec", "overrides").isEmpty())
                 && placements.stream().noneMatch(OverrideQuotaCheck::hasOwnRequests)) {
             return;
@@ -88,9 +97,12 @@ final class OverrideQuotaCheck {
         for (Document document : placements) {
             Placement placement = Placement.read(document);
             Optional<Document> template =
-                    isPolicy
+                    isPolicy || overriding.isPresent()
                             ? templateOf(placement)
-                                    .filter(object -> isAffectedBy(written, placement, object))
+                                    .filter(object ->
+                                            isPolicy
+                                                    ? isAffectedBy(written, placement, object)
+                                                    : hasOtherRules(before, object))
                             : Optional.of(written)
                                     .filter(object ->
                                             WorkloadReader.ref(object)
@@ -113,6 +125,11 @@ final class OverrideQuotaCheck {
     private static boolean isAffectedBy(Document policy, Placement placement, Document template) {
         PlacementPolicy decoded = decode(policy);
         return placement.spec().policy().equals(decoded.display()) || decoded.selects(template);
+    }
+
+    private boolean hasOtherRules(OverridePolicies before, Document template) {
+        return !before.after(Overrides.NONE, template)
+                .equals(overridePolicies.after(Overrides.NONE, template));
     }
 
     private static PlacementPolicy decode(Document policy) {
@@ -160,10 +177,16 @@ final class OverrideQuotaCheck {
                 .findFirst()
                 .filter(policy ->
                         isOverridden
-                                || Overrides.forPlaced(policy, template)
+                                || overridePolicies
+                                        .forPlaced(policy, template)
                                         .mayChangeScheduling(template))
                 .map(policy ->
-                        new OverrideEvaluator(reader, template, reader.read(template), policy));
+                        new OverrideEvaluator(
+                                reader,
+                                template,
+                                reader.read(template),
+                                policy,
+                                overridePolicies.forPlaced(policy, template)));
     }
 
     private Optional<ResourceVector> requestOn(ClusterName cluster, OverrideEvaluator evaluator) {

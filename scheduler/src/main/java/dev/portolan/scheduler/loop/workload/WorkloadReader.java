@@ -56,6 +56,11 @@ public record WorkloadReader(
                 _ -> List.of(), _ -> Optional.empty(), priorityClasses, customKinds);
     }
 
+    /** Returns a reader that does not scan the Services of the namespace. */
+    WorkloadReader withoutServices() {
+        return new WorkloadReader(_ -> List.of(), objects, priorityClasses, customKinds);
+    }
+
     /**
      * Returns true if a workload may depend on an object that its pod spec does not name: a Service
      * that selects or governs its pods, or the default ServiceAccount.

@@ -7,6 +7,7 @@ import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.workload.Workload;
@@ -40,7 +41,9 @@ final class OverrideEvaluatorTest {
                 .allMatch(demand -> demand.replicas() == 2);
         assertThat(evaluator.spentBytes())
                 .isLessThan(2 << 20)
-                .isEqualTo(OverrideEvaluator.estimateBytes(LARGE, policy, 200));
+                .isEqualTo(
+                        OverrideEvaluator.estimateBytes(
+                                LARGE, Overrides.forPlaced(policy, LARGE), 200));
     }
 
     @Test
@@ -54,7 +57,7 @@ final class OverrideEvaluatorTest {
                 .hasSizeBetween(50, 64);
         assertThat(workload.demandOn(MEMBERS.getLast().name()).failure().orElseThrow())
                 .startsWith("override \"count\" fails for member c199: the scheduler cannot count");
-        assertThat(OverrideEvaluator.estimateBytes(LARGE, policy, 200))
+        assertThat(OverrideEvaluator.estimateBytes(LARGE, Overrides.forPlaced(policy, LARGE), 200))
                 .isEqualTo(OverrideEvaluator.MAX_BYTES);
     }
 
@@ -81,6 +84,7 @@ final class OverrideEvaluatorTest {
     }
 
     private static OverrideEvaluator evaluator(PlacementPolicy policy) {
-        return new OverrideEvaluator(READER, LARGE, READER.read(LARGE), policy);
+        return new OverrideEvaluator(
+                READER, LARGE, READER.read(LARGE), policy, Overrides.forPlaced(policy, LARGE));
     }
 }

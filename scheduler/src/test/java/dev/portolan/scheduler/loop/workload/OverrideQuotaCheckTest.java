@@ -4,6 +4,7 @@ import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.scheduler.loop.SchedulingManifests.cpuOverride;
 import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
+import static dev.portolan.scheduler.loop.SchedulingManifests.overridePolicy;
 import static dev.portolan.scheduler.loop.SchedulingManifests.quota;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -56,7 +57,22 @@ final class OverrideQuotaCheckTest {
         assertThatThrownBy(() -> check(aPolicy("p").withOverride(cpuOverride("lon", "4"))))
                 .hasMessageContaining(
                         "after overrides, quota team of namespace shop allows 8 cpu, but 4 replicas"
-                            + " ask for 10");
+                                + " ask for 10");
+    }
+
+    @Test
+    void anOverridePolicyCannotEnlargeRunningPodsBeyondTheQuota() {
+        admission.check(
+                ResourceType.OVERRIDE_POLICIES,
+                overridePolicy(cpuOverride("lon", "3")),
+                Optional.empty());
+
+        assertThatThrownBy(() ->
+                        admission.check(
+                                ResourceType.OVERRIDE_POLICIES,
+                                overridePolicy(cpuOverride("lon", "4")),
+                                Optional.empty()))
+                .hasMessageContaining("ask for 10");
     }
 
     @Test

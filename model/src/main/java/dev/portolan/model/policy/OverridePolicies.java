@@ -1,0 +1,89 @@
+package dev.portolan.model.policy;
+
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+
+/**
+ * The override policies that can select the objects of one namespace, in the order of application.
+ * Immutable.
+ */
+public record OverridePolicies(List<OverridePolicy> policies) {
+    public static final OverridePolicies NONE = new OverridePolicies(List.of());
+
+    public OverridePolicies {
+        policies = policies.stream().sorted(OverridePolicy.ORDER).toList();
+    }
+
+    /**
+     * Reads the policies of a namespace and the cluster-wide ones. An invalid policy has no effect;
+     * admission stores none.
+     *
+     * @param lister lists the stored objects of a type in a namespace
+     */
+    public static OverridePolicies in(
+            Namespace namespace, BiFunction<ResourceType, Namespace, List<Document>> lister) {
+        List<Document> stored =
+                new ArrayList<>(
+                        lister.apply(ResourceType.CLUSTER_OVERRIDE_POLICIES, Namespace.NONE));
+        if (!namespace.isNone()) {
+            stored.addAll(lister.apply(ResourceType.OVERRIDE_POLICIES, namespace));
+        }
+        return stored.isEmpty()
+                ? NONE
+                : new OverridePolicies(
+                        stored.stream()
+                                .flatMap(policy -> OverridePolicy.tryRead(policy).stream())
+                                .toList());
+    }
+
+    /** Reads the policies from this node's state. */
+    public static OverridePolicies in(Namespace namespace, ResourceStore store) {
+        return in(
+                namespace,
+                (type, scope) ->
+                        store.list(type, scope, ReadConsistency.LOCAL).items().stream()
+                                .map(StoredObject::content)
+                                .toList());
+    }
+
+    /** Returns the policies after one has been created or replaced. */
+    public OverridePolicies with(OverridePolicy written) {
+        return new OverridePolicies(
+                Stream.concat(
+                                policies.stream()
+                                        .filter(other ->
+                                                !other.display().equals(written.display())),
+                                Stream.of(written))
+                        .toList());
+    }
+
+    public boolean isEmpty() {
+        return policies.isEmpty();
+    }
+
+    /** Returns the rules of an object's placement policies, followed by those of these policies. */
+    public Overrides after(Overrides ofPlacement, Document object) {
+        return isEmpty() || ofPlacement.unknown()
+                ? ofPlacement
+                : Overrides.concat(
+                        Stream.concat(
+                                        Stream.of(ofPlacement),
+                                        policies.stream()
+                                                .map(policy -> policy.overridesFor(object)))
+                                .toList());
+    }
+
+    /** Returns all rules for an object that a policy places. */
+    public Overrides forPlaced(PlacementPolicy policy, Document object) {
+        return after(Overrides.forPlaced(policy, object), object);
+    }
+}

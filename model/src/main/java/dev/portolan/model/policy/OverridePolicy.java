@@ -1,0 +1,117 @@
+package dev.portolan.model.policy;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+
+import dev.portolan.model.access.PolicyAuthor;
+import dev.portolan.model.object.ObjectFields;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ImmutableCopy;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceType;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Override rules that apply whichever policy places an object: an {@code OverridePolicy} or a
+ * {@code ClusterOverridePolicy}.
+ *
+ * @param namespace {@link Namespace#NONE} for a ClusterOverridePolicy
+ * @param spec the spec, in which each rule is named {@code KIND/POLICY/RULE}
+ */
+public record OverridePolicy(
+        Namespace namespace, String name, Spec spec, Optional<PolicyAuthor> author) {
+    public static final String KIND = "OverridePolicy";
+    public static final String CLUSTER_KIND = "ClusterOverridePolicy";
+
+    /** The order of application. No namespace can outrank a cluster policy of the top priority. */
+    static final Comparator<OverridePolicy> ORDER =
+            Comparator.comparingInt((OverridePolicy policy) -> policy.spec().priority())
+                    .thenComparing(policy -> policy.namespace().isNone())
+                    .thenComparing(OverridePolicy::name);
+
+    /** The results of {@link #tryRead}, by the identity of the stored document. */
+    private static final Cache<Document, Optional<OverridePolicy>> DECODED =
+            CacheBuilder.newBuilder().weakKeys().build();
+
+    /**
+     * The objects that a policy changes, and its rules.
+     *
+     * @param overrides the rules, whose own selectors narrow those of the policy
+     */
+    public record Spec(
+            List<ResourceSelector> resourceSelectors,
+            Set<String> excludeNamespaces,
+            int priority,
+            List<OverrideRule> overrides) {
+        public Spec {
+            resourceSelectors = List.copyOf(resourceSelectors);
+            if (resourceSelectors.isEmpty()) {
+                throw new IllegalArgumentException(
+                        "a policy needs at least one entry in resourceSelectors");
+            }
+
+            excludeNamespaces = ImmutableCopy.of(excludeNamespaces);
+            overrides = List.copyOf(overrides);
+        }
+    }
+
+    public static boolean isType(ResourceType type) {
+        return type.equals(ResourceType.OVERRIDE_POLICIES)
+                || type.equals(ResourceType.CLUSTER_OVERRIDE_POLICIES);
+    }
+
+    /**
+     * Decodes and validates a policy.
+     *
+     * @throws dev.portolan.model.resource.DocumentException if a field is invalid or exceeds a
+     *     limit
+     */
+    public static OverridePolicy read(Document document) {
+        PolicyLimits.checkSize(document);
+        Spec spec = document.read(Spec.class, "spec");
+        OverrideRule.checkTogether(spec.overrides(), ReplicaRule.Mode.Duplicate);
+        PolicyLimits.checkCost(PolicyLimits.selectorCost(spec.overrides()));
+        String prefix =
+                (document.namespace().isNone() ? CLUSTER_KIND : KIND) + "/" + document.name() + "/";
+        List<OverrideRule> rules =
+                spec.overrides().stream().map(rule -> rule.withName(prefix + rule.name())).toList();
+        return new OverridePolicy(
+                document.namespace(),
+                document.name(),
+                new Spec(
+                        ResourceSelector.readAll(document),
+                        spec.excludeNamespaces(),
+                        spec.priority(),
+                        rules),
+                PolicyAuthor.of(document));
+    }
+
+    /** Returns empty for an invalid policy. A repeated call costs one lookup. */
+    public static Optional<OverridePolicy> tryRead(Document stored) {
+        return DECODED.asMap()
+                .computeIfAbsent(stored, _ -> ObjectFields.tryRead(stored, OverridePolicy::read));
+    }
+
+    public boolean selects(Document object) {
+        Namespace in = object.namespace();
+        return (namespace.isNone() || namespace.equals(in))
+                && !spec.excludeNamespaces().contains(in.name())
+                && spec.resourceSelectors().stream().anyMatch(selector -> selector.matches(object));
+    }
+
+    /** Returns the rules that select an object. */
+    public Overrides overridesFor(Document object) {
+        return selects(object)
+                ? Overrides.forSelected(spec.overrides(), object).writtenBy(author)
+                : Overrides.NONE;
+    }
+
+    /** Returns the kind and name, such as {@code OverridePolicy shop/mirror}. */
+    public String display() {
+        return namespace.isNone() ? CLUSTER_KIND + " " + name : KIND + " " + namespace + "/" + name;
+    }
+}

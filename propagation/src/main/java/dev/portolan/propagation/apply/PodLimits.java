@@ -1,0 +1,94 @@
+package dev.portolan.propagation.apply;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.override.OverrideTarget;
+import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.policy.OverrideResult;
+import dev.portolan.model.policy.VolumeAffinity;
+import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.PodRequest;
+import dev.portolan.model.workload.PodTemplatePaths;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The bounds within which the pods of a workload's copies are what the scheduler has decided on.
+ * Pure.
+ *
+ * @param mayLeaveVolumes whether the policy lets replicas start away from their volumes
+ * @param reserved the requests that are reserved for one pod in each member; empty without a
+ *     PlacementQuota
+ */
+public record PodLimits(
+        boolean mayLeaveVolumes, Optional<Map<ClusterName, ResourceVector>> reserved) {
+    static final PodLimits DEFAULT = new PodLimits(false, Optional.empty());
+
+    static final String UNRESERVED =
+            "waits until the PlacementQuota and the member have room for its larger requests";
+
+    static PodLimits of(Placement.Spec placement, Optional<StoredObject> policy, boolean hasQuota) {
+        return new PodLimits(
+                policy.filter(found ->
+                                found.content()
+                                        .text("spec", "volumeAffinity")
+                                        .equals(VolumeAffinity.None.name()))
+                        .isPresent(),
+                Optional.of(placement)
+                        .filter(_ -> hasQuota)
+                        .map(_ ->
+                                placement.clusters().stream()
+                                        .collect(
+                                                Collectors.toUnmodifiableMap(
+                                                        ClusterReplicas::cluster,
+                                                        placement::requestOf,
+                                                        ResourceVector::max))));
+    }
+
+    /** Returns true if a manifest mounts a claim that would not pin the workload. */
+    static boolean addsUnpinnedClaim(DesiredObject desired, Document manifest) {
+        return !desired.limits().mayLeaveVolumes()
+                && OverrideTarget.mountsClaims(manifest)
+                && !OverrideTarget.mountsClaims(desired.template().content());
+    }
+
+    /**
+     * Returns true if a member's pods would grow beyond what the quota has counted. The reservation
+     * is for the newest template, so an older version of a staged rollout passes if the newest
+     * does.
+     *
+     * @throws OverrideFailure if a rule of the member's version fails
+     */
+    static boolean outgrowsReservation(
+            DesiredObject newest, MemberCluster member, Optional<Document> live) {
+        Optional<Map<ClusterName, ResourceVector>> reserved = newest.limits().reserved();
+        if (reserved.isEmpty()) {
+            return false;
+        }
+        ResourceVector allowed =
+                reserved.get()
+                        .getOrDefault(member.name(), ResourceVector.ZERO)
+                        .max(live.map(copy -> request(newest, copy)).orElse(ResourceVector.ZERO));
+        return !allowed.covers(
+                        request(
+                                newest,
+                                newest.in(member.name())
+                                        .overriddenFor(member)
+                                        .template()
+                                        .content()))
+                && newest.overrides().apply(newest.template().content(), member)
+                        instanceof OverrideResult.Applied(Document copy)
+                && !allowed.covers(request(newest, copy));
+    }
+
+    private static ResourceVector request(DesiredObject desired, Document object) {
+        return desired.interpreter()
+                .map(custom -> custom.request(object, custom.podTemplate(object).path("spec")))
+                .orElseGet(() -> PodRequest.of(PodTemplatePaths.templateOf(object).path("spec")));
+    }
+}
