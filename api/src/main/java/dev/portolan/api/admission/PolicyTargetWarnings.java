@@ -1,9 +1,8 @@
 package dev.portolan.api.admission;
 
-import dev.portolan.model.policy.OverridePolicy;
-import java.util.stream.Stream;
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.ResourceSelector;
 import dev.portolan.model.resource.Document;
@@ -17,6 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * An admission check that warns if a placement or override policy selects no object or names a
@@ -42,7 +42,10 @@ final class PolicyTargetWarnings implements AdmissionCheck {
                                     policy.display(),
                                     policy.spec().resourceSelectors(),
                                     policy.spec().overrides().stream()
-                                            .flatMap(rule -> Stream.concat(rule.clusters().clusterNames().stream(), rule.clusters().exclude().stream()))))
+                                            .flatMap(rule ->
+                                                    Stream.concat(
+                                                            rule.clusters().clusterNames().stream(),
+                                                            rule.clusters().exclude().stream()))))
                     .orElse(Review.ALLOWED);
         }
         if (!input.hasType(ResourceType.PLACEMENT_POLICIES)
@@ -72,7 +75,7 @@ final class PolicyTargetWarnings implements AdmissionCheck {
         // The policy of a whole namespace or release is meant to be applied before its objects.
         if (input.object().items("spec", "resourceSelectors").stream()
                         .allMatch(entry -> entry.has("kind"))
-                && selectors.stream().noneMatch(selector -> matchesAnyObject( selector, input))) {
+                && selectors.stream().noneMatch(selector -> matchesAnyObject(selector, input))) {
             warnings.add(
                     policy
                             + " selects nothing yet: no object matches spec.resourceSelectors "

@@ -2,9 +2,9 @@ package dev.portolan.api.query;
 
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
-import dev.portolan.model.policy.LabelSelector;
-import dev.portolan.model.policy.LabelSelector.Operator;
-import dev.portolan.model.policy.LabelSelector.Requirement;
+import dev.portolan.model.resource.LabelSelector;
+import dev.portolan.model.resource.LabelSelector.Operator;
+import dev.portolan.model.resource.LabelSelector.Requirement;
 
 import java.util.ArrayList;
 import java.util.Arrays;

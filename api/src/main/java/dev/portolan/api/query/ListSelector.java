@@ -5,8 +5,8 @@ import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.schema.ServedKind;
-import dev.portolan.model.policy.LabelSelector;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.LabelSelector;
 
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package dev.portolan.api.validation;
 
-import dev.portolan.model.policy.LabelSelector;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.LabelSelector;
 import dev.portolan.model.resource.LabelSyntax;
 
 import java.util.HashMap;

@@ -3,9 +3,9 @@ package dev.portolan.compat.kubefed;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.model.policy.LabelSelector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.LabelSelector;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.portolan.model.access;
 
-import dev.portolan.model.policy.LabelSelector;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.LabelSelector;
 
 import java.util.List;
 import java.util.Map;

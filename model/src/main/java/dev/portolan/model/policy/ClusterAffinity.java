@@ -2,6 +2,7 @@ package dev.portolan.model.policy;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.resource.LabelSelector;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 

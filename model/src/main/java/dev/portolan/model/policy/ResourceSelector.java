@@ -5,6 +5,7 @@ import com.google.common.collect.ImmutableListMultimap;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.LabelSelector;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.SizeLimit;

@@ -1,5 +1,6 @@
 package dev.portolan.model.policy;
 
+import dev.portolan.model.resource.LabelSelector;
 import dev.portolan.model.resource.Namespace;
 
 import java.util.List;

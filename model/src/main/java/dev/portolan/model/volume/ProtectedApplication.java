@@ -1,10 +1,10 @@
 package dev.portolan.model.volume;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.policy.LabelSelector;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ImmutableCopy;
+import dev.portolan.model.resource.LabelSelector;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.LabelSelector;
 import dev.portolan.model.resource.Namespace;
 
 import org.junit.jupiter.api.Test;

@@ -6,8 +6,8 @@ import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.Term;
-import dev.portolan.model.policy.LabelSelector;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.LabelSelector;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 

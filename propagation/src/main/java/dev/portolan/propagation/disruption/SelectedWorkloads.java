@@ -3,9 +3,9 @@ package dev.portolan.propagation.disruption;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.model.policy.LabelSelector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.LabelSelector;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceRanges;

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 
 import dev.portolan.model.object.ObjectFields;
-import dev.portolan.model.policy.LabelSelector;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.LabelSelector;
 import dev.portolan.model.resource.SizeLimit;
 import dev.portolan.model.volume.VolumeGroup.ClaimSource;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;

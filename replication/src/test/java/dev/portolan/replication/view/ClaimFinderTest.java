@@ -2,8 +2,8 @@ package dev.portolan.replication.view;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.portolan.model.policy.LabelSelector;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.LabelSelector;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,8 +2,8 @@ package dev.portolan.scheduler.filter;
 
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.policy.ClusterAffinity;
-import dev.portolan.model.policy.LabelSelector;
 import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.resource.LabelSelector;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 

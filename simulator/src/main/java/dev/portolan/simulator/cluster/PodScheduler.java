@@ -2,9 +2,9 @@ package dev.portolan.simulator.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.model.policy.LabelSelector;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.LabelSelector;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 

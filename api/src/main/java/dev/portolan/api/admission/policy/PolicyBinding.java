@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.api.admission.match.RequestMatcher;
 import dev.portolan.model.object.ObjectFields;
-import dev.portolan.model.policy.LabelSelector;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.LabelSelector;
 
 import java.util.List;
 import java.util.Optional;

@@ -80,7 +80,8 @@ public final class WorkloadCache {
 
     public void clear() {
         templateKeys.clear();
-        parsed.clear(); patched.clear();
+        parsed.clear();
+        patched.clear();
         byPriority.clear();
         namesakes.clear();
         gangMembers.clear();

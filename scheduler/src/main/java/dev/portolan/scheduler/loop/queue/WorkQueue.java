@@ -165,8 +165,6 @@ public final class WorkQueue {
         return scope;
     }
 
-    
-
     private boolean mayLackCapacity(ResourceKey key) {
         return cache.unplaced().contains(key)
                 || capacityLimited.contains(key)

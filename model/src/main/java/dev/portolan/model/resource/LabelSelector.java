@@ -1,9 +1,7 @@
-package dev.portolan.model.policy;
+package dev.portolan.model.resource;
 
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
-
-import dev.portolan.model.resource.ImmutableCopy;
 
 import java.util.List;
 import java.util.Map;
@@ -39,7 +37,7 @@ public record LabelSelector(Map<String, String> matchLabels, List<Requirement> m
             }
         }
 
-        boolean matches(Map<String, String> labels) {
+        public boolean matches(Map<String, String> labels) {
             String value = labels.get(key);
             return switch (operator) {
                 case In -> value != null && values.contains(value);
