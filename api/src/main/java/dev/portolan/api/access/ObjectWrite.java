@@ -1,5 +1,8 @@
 package dev.portolan.api.access;
 
+import java.util.function.Function;
+import java.util.LinkedHashSet;
+import java.util.List;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
@@ -23,16 +26,17 @@ public record ObjectWrite(
 
     /** Returns true for an update that adds a finalizer, which keeps a deleted object in effect. */
     boolean addsFinalizer() {
-        return oldObject
-                .filter(before -> !finalizers(before).containsAll(finalizers(object)))
-                .isPresent();
-    }
+        return oldObject.isPresent() && !added(ObjectFields::finalizers).isEmpty();
+}
 
-    private static Set<String> finalizers(Document object) {
-        return Set.copyOf(ObjectFields.finalizers(object));
-    }
+    /** Returns the entries that the object has, and that the stored one lacks. */
+<T> Set<T> added(Function<Document, List<T>> entries) {
+Set<T> added = new LinkedHashSet<>(entries.apply(object));
+oldObject.ifPresent(old -> entries.apply(old).forEach(added::remove));
+return added;
+}
 
-    /** Returns true if the write sets, changes or removes a field. */
+/** Returns true if the write sets, changes or removes a field. */
     boolean changes(String... path) {
         return oldObject
                 .map(before -> !before.at(path).equals(object.at(path)))

@@ -80,12 +80,19 @@ public final class RbacAuthorizer {
         return findGrant(caller, accessRequest).isPresent();
     }
 
-    /** Returns the first grant that allows the request. */
-    public Optional<Grant> findGrant(UserIdentity caller, AccessRequest accessRequest) {
-        return grants(caller, accessRequest.namespace())
-                .filter(grant -> grant.rule().allows(accessRequest))
-                .findFirst();
-    }
+    /**
+ * Returns the first grant that allows the request. The Secrets of {@code portolan-system} hold the members' credentials, so a ClusterRoleBinding covers them only for a caller who can already run anything in every member.
+ */
+public Optional<Grant> findGrant(UserIdentity caller, AccessRequest accessRequest) {
+Stream<Grant> grants = isForSystemSecrets(accessRequest) && findGrant(caller, PlacePermission.IN_SYSTEM_NAMESPACES).isEmpty()
+ ? ruleResolver.localGrants(caller, Namespace.SYSTEM) : grants(caller, accessRequest.namespace());
+return grants.filter(grant -> grant.rule().allows(accessRequest)).findFirst();
+}
+
+private static boolean isForSystemSecrets(AccessRequest request) {
+return request.namespace().equals(Namespace.SYSTEM) && request instanceof AccessRequest.Resource target
+ && target.group().isEmpty() && target.resource().equals(ResourceType.SECRETS.plural());
+}
 
     /** Returns the caller's rules in a namespace, or at the cluster scope. */
     public Stream<Grant> grants(UserIdentity caller, Namespace namespace) {
@@ -113,7 +120,10 @@ public final class RbacAuthorizer {
         if (!(accessRequest instanceof AccessRequest.Resource object)) {
             return new ApiException(403, "Forbidden", "forbidden: " + denial);
         }
-        String plural = object.resource().split("/", 2)[0];
+        if (isForSystemSecrets(object)) {
+denial += "; these Secrets need a RoleBinding in that namespace, or also the verb \"place\" on memberclusters/system";
+}
+String plural = object.resource().split("/", 2)[0];
         String subject =
                 new ResourceType(object.group(), plural)
                         + (object.name().isEmpty() ? "" : " \"" + object.name() + "\"");

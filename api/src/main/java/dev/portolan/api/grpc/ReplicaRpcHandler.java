@@ -82,6 +82,10 @@ final class ReplicaRpcHandler {
         for (ResourceType type : typesOf(request)) {
             rbacAuthorizer.require(
                     identity, AccessRequest.Resource.of("watch", type, Namespace.NONE));
+            if (type.equals(ResourceType.SECRETS)) {
+                rbacAuthorizer.require(
+                        identity, AccessRequest.Resource.of("watch", type, Namespace.SYSTEM));
+            }
         }
     }
 

@@ -20,6 +20,7 @@ import dev.portolan.api.schema.KindCatalog;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.access.AccessRequest;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -200,7 +201,10 @@ public final class KubernetesApi {
                             path.name(),
                             "",
                             withNameSelector(path, request));
-            return interceptor.handle(watch, /* isWatch= */ true, () -> watchStore(watch));
+            return interceptor.handle(
+                    watch,
+                    /* isWatch= */ true,
+                    () -> watchStore(withoutSystemSecrets(watch, "watch")));
         }
         var resourceRequest =
                 new ResourceRequest(
@@ -209,7 +213,7 @@ public final class KubernetesApi {
                 interceptor.handle(
                         resourceRequest,
                         /* isWatch= */ false,
-                        () -> dispatcher.handle(resourceRequest));
+                        () -> dispatcher.handle(withoutSystemSecrets(resourceRequest, "list")));
         if (!isRead && kind.type().equals(ResourceType.CUSTOM_RESOURCE_DEFINITIONS)) {
             afterCrdWrite.run();
         }
@@ -221,14 +225,36 @@ public final class KubernetesApi {
         return watchHandler.watch(watch.requestedKind(), watch.namespace(), watch.request());
     }
 
+    /**
+     * Leaves {@code portolan-system} out of a read of all Secrets, unless the caller may read them
+     * there.
+     */
+    private ResourceRequest withoutSystemSecrets(ResourceRequest read, String verb) {
+        if (!read.kind().type().equals(ResourceType.SECRETS)
+                || !read.namespace().isNone()
+                || rbacAuthorizer.allows(
+                        read.caller(),
+                        AccessRequest.Resource.of(verb, ResourceType.SECRETS, Namespace.SYSTEM))) {
+            return read;
+        }
+        return new ResourceRequest(
+                read.kind(),
+                Namespace.NONE,
+                "",
+                "",
+                withFieldTerm(read.request(), "metadata.namespace!=" + Namespace.SYSTEM));
+    }
+
     /** Turns a watch of one object into a watch of its collection with a field selector. */
     private static ApiRequest withNameSelector(RequestPath.Resource path, ApiRequest request) {
-        if (path.isCollection()) {
-            return request;
-        }
+        return path.isCollection()
+                ? request
+                : withFieldTerm(request, "metadata.name=" + path.name());
+    }
+
+    private static ApiRequest withFieldTerm(ApiRequest request, String term) {
         String selector =
-                "metadata.name="
-                        + path.name()
+                term
                         + request.parameter("fieldSelector")
                                 .map(existing -> "," + existing)
                                 .orElse("");

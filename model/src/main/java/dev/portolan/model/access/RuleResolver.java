@@ -81,6 +81,15 @@ public final class RuleResolver {
         if (!namespace.isNone()) {
             bindings.addAll(lister.apply(ResourceType.ROLE_BINDINGS, namespace));
         }
+        return grants(user, bindings);
+    }
+
+    /** Returns the rules that the RoleBindings of a namespace grant, without cluster-wide ones. */
+    public Stream<Grant> localGrants(UserInfo user, Namespace namespace) {
+        return grants(user, lister.apply(ResourceType.ROLE_BINDINGS, namespace));
+    }
+
+    private Stream<Grant> grants(UserInfo user, List<Document> bindings) {
         // Read each role once, so that repeated bindings of one large role do not multiply the
         // work.
         Set<ResourceKey> seenRoles = new HashSet<>();

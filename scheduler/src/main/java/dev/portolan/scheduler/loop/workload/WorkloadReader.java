@@ -120,7 +120,7 @@ public record WorkloadReader(
                                 ? Set.of()
                                 : Set.of(object.apiVersion() + "/" + object.kind()),
                         hasPods ? volumes(object, references) : List.of(),
-                        calledServices(object),
+                        ServiceRef.calledBy(object),
                         ownServices.stream()
                                 .map(service -> new ServiceRef(service.namespace(), service.name()))
                                 .sorted()
@@ -273,24 +273,6 @@ public record WorkloadReader(
             throw new DocumentException(
                     "claim " + name + ": storage", String.valueOf(e.getMessage()));
         }
-    }
-
-    private static List<ServiceRef> calledServices(Document object) {
-        List<ServiceRef> calls = new ArrayList<>();
-        for (String entry :
-                object.annotations().getOrDefault(Workload.CALLS_ANNOTATION, "").split(",", -1)) {
-            String name = entry.strip();
-            int slash = name.indexOf('/');
-            if (!name.isEmpty()) {
-                calls.add(
-                        slash < 0
-                                ? new ServiceRef(object.namespace(), name)
-                                : new ServiceRef(
-                                        Namespace.of(name.substring(0, slash)),
-                                        name.substring(slash + 1)));
-            }
-        }
-        return calls;
     }
 
     private static List<ResourceKey> dependencies(
