@@ -42,9 +42,6 @@ import java.util.stream.Stream;
  */
 final class PolicyAuthorizer {
     private static final String WILDCARD = "*";
-    private static final String[] TAKE_OVER_PATH = {
-        "metadata", "annotations", PolicyAuthor.TAKE_OVER_ANNOTATION
-    };
 
     private final RbacAuthorizer rbacAuthorizer;
     private final AdmissionCheck.ObjectLister objectLister;
@@ -65,7 +62,7 @@ final class PolicyAuthorizer {
      */
     Document authorize(ObjectWrite write, Consumer<String> warnings) {
         Optional<PolicyAuthor> previousAuthor = write.oldObject().flatMap(PolicyAuthor::of);
-        boolean takesOver = write.object().has(TAKE_OVER_PATH) && write.changes(TAKE_OVER_PATH);
+        boolean takesOver = write.takesOver();
         if (!write.changes("spec") && !takesOver) {
             checkFinalizers(write, previousAuthor);
             return write.changes("status", PolicyAuthor.FIELD)
@@ -104,8 +101,7 @@ final class PolicyAuthorizer {
      * or to take it over.
      */
     Document authorizeOverrides(ObjectWrite write) {
-        if (!write.changes("spec")
-                && !(write.object().has(TAKE_OVER_PATH) && write.changes(TAKE_OVER_PATH))) {
+        if (!write.changes("spec") && !write.takesOver()) {
             return withAuthor(write.object(), write.oldObject().flatMap(PolicyAuthor::of));
         }
         UserIdentity caller = write.caller();

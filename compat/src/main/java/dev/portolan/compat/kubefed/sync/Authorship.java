@@ -3,6 +3,7 @@ package dev.portolan.compat.kubefed.sync;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.api.access.ObjectWrite;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.FailureStatus;
 import dev.portolan.api.schema.KubeFedNames;
@@ -12,7 +13,10 @@ import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.access.RuleResolver;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Namespace;
 
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +26,11 @@ import java.util.stream.Stream;
  */
 final class Authorship {
     static final String ANNOTATION = "portolan.dev/author";
+
+    /**
+     * Names an earlier author who still writes the policy, because the author may use more members.
+     */
+    private static final String PLACER_ANNOTATION = "portolan.dev/policy-author";
 
     private Authorship() {}
 
@@ -44,8 +53,51 @@ final class Authorship {
                                     + PolicyAuthor.TAKE_OVER_ANNOTATION
                                     + " to a new value"));
         }
+        return parse(json);
+    }
+
+    private static UserIdentity parse(String json) {
         PolicyAuthor author = Document.parse(json).read(PolicyAuthor.class);
         return new UserIdentity(author.user(), author.groups());
+    }
+
+    /** Returns the user whose members an object may use. */
+    static UserIdentity placerOf(Document object) {
+        return object.optionalText("metadata", "annotations", PLACER_ANNOTATION)
+                .map(Authorship::parse)
+                .orElseGet(() -> of(object));
+    }
+
+    /**
+     * Returns the user whose members an object may use after a write. As for a PlacementPolicy, an
+     * edit by another user adds no members, unless it sets the take-over annotation to a new value.
+     *
+     * @throws ApiException 403 if each user may use a member that the other may not
+     */
+    static UserIdentity placerAfter(ObjectWrite write, RuleResolver rules) {
+        boolean places =
+                write.type().group().equals(KubeFedNames.TYPES_GROUP)
+                        || write.type().equals(KubeFedNames.PREFERENCES);
+        Namespace namespace = write.object().namespace();
+        if (!places || namespace.isNone() || write.takesOver()) {
+            return write.caller();
+        }
+        return write.oldObject()
+                .filter(old -> old.has("metadata", "annotations", ANNOTATION))
+                .map(Authorship::placerOf)
+                .filter(earlier -> !earlier.user().equals(write.caller().user()))
+                .map(earlier ->
+                        withFewerMembers(earlier, write.caller(), namespace, rules)
+                                .orElseThrow(() ->
+                                        new ApiException(
+                                                403,
+                                                "Forbidden",
+                                                "you and its author \"%s\" may use different clusters; to use yours, set the annotation %s to a new value"
+                                                        .formatted(
+                                                                earlier.user(),
+                                                                PolicyAuthor
+                                                                        .TAKE_OVER_ANNOTATION))))
+                .orElse(write.caller());
     }
 
     /**
@@ -55,25 +107,29 @@ final class Authorship {
      * @throws ApiException 403 if each may use a member that the other may not
      */
     static UserIdentity ofPolicy(Document object, Document preference, RuleResolver rules) {
-        UserIdentity own = of(object);
-        UserIdentity other = of(preference);
-        PlacePermission ownMembers = PlacePermission.of(rules, own, object.namespace());
-        PlacePermission otherMembers = PlacePermission.of(rules, other, object.namespace());
-        if (ownMembers.covers(otherMembers)) {
-            return other;
+        UserIdentity own = placerOf(object);
+        UserIdentity other = placerOf(preference);
+        return withFewerMembers(own, other, object.namespace(), rules)
+                .orElseThrow(() ->
+                        new ApiException(
+                                403,
+                                "Forbidden",
+                                "its author \"%s\" and the author \"%s\" of its ReplicaSchedulingPreference may use different clusters; as one user, set the annotation %s of both to a new value"
+                                        .formatted(
+                                                own.user(),
+                                                other.user(),
+                                                PolicyAuthor.TAKE_OVER_ANNOTATION)));
+    }
+
+    /** Returns the user whose members the other may use too; the second if they are equal. */
+    private static Optional<UserIdentity> withFewerMembers(
+            UserIdentity first, UserIdentity second, Namespace namespace, RuleResolver rules) {
+        PlacePermission ofFirst = PlacePermission.of(rules, first, namespace);
+        PlacePermission ofSecond = PlacePermission.of(rules, second, namespace);
+        if (ofFirst.covers(ofSecond)) {
+            return Optional.of(second);
         }
-        if (otherMembers.covers(ownMembers)) {
-            return own;
-        }
-        throw new ApiException(
-                new FailureStatus(
-                        403,
-                        "Forbidden",
-                        "its author \"%s\" and the author \"%s\" of its ReplicaSchedulingPreference may use different clusters; as one user, set the annotation %s of both to a new value"
-                                .formatted(
-                                        own.user(),
-                                        other.user(),
-                                        PolicyAuthor.TAKE_OVER_ANNOTATION)));
+        return ofSecond.covers(ofFirst) ? Optional.of(first) : Optional.empty();
     }
 
     /** Returns true if a write changes what is translated, and so makes the caller the author. */
@@ -87,20 +143,29 @@ final class Authorship {
                         && !before.labels().equals(after.labels()));
     }
 
-    static void set(ObjectNode object, UserIdentity author) {
-        object.withObject("/metadata/annotations")
-                .put(
-                        ANNOTATION,
-                        Json.document(new PolicyAuthor(author.user(), author.groups())).toJson());
+    static void set(ObjectNode object, UserIdentity author, UserIdentity placer) {
+        ObjectNode annotations =
+                object.withObject("/metadata/annotations").put(ANNOTATION, toJson(author));
+        if (placer.equals(author)) {
+            annotations.remove(PLACER_ANNOTATION);
+        } else {
+            annotations.put(PLACER_ANNOTATION, toJson(placer));
+        }
+    }
+
+    private static String toJson(UserIdentity user) {
+        return Json.document(new PolicyAuthor(user.user(), user.groups())).toJson();
     }
 
     /** Replaces whatever the client has sent by the author of the stored object. */
     static void retain(ObjectNode object, Document before) {
-        JsonNode author = before.at("metadata", "annotations", ANNOTATION);
-        if (author.isTextual()) {
-            object.withObject("/metadata/annotations").set(ANNOTATION, author);
-        } else if (object.at("/metadata/annotations") instanceof ObjectNode annotations) {
-            annotations.remove(ANNOTATION);
+        for (String key : List.of(ANNOTATION, PLACER_ANNOTATION)) {
+            JsonNode author = before.at("metadata", "annotations", key);
+            if (author.isTextual()) {
+                object.withObject("/metadata/annotations").set(key, author);
+            } else if (object.at("/metadata/annotations") instanceof ObjectNode annotations) {
+                annotations.remove(key);
+            }
         }
     }
 }

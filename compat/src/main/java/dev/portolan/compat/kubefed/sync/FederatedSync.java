@@ -115,7 +115,7 @@ final class FederatedSync {
                                             preference,
                                             RbacAuthorizer.backedBy(context.store())
                                                     .ruleResolver()))
-                            .orElse(author));
+                            .orElseGet(() -> Authorship.placerOf(owner)));
             return new Result(Propagation.IN_PROGRESS, natives.digest(translation), Step.WRITTEN);
         } catch (ApiException e) {
             String code = natives.policy().isPresent() ? "UpdateFailed" : "CreationFailed";

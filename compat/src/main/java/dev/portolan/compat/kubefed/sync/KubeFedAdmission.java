@@ -15,6 +15,7 @@ import dev.portolan.compat.kubefed.KubeFedCluster;
 import dev.portolan.compat.kubefed.KubeFedTranslator;
 import dev.portolan.compat.kubefed.Translation;
 import dev.portolan.model.access.AccessRequest;
+import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -92,8 +93,15 @@ public final class KubeFedAdmission implements TranslationAdmission {
         Optional<Document> unchanged =
                 write.oldObject().filter(old -> !Authorship.passesOn(old, write.object()));
         boolean isTerminating = ObjectFields.isTerminating(write.object());
+        UserIdentity placer =
+                unchanged.isPresent()
+                        ? write.caller()
+                        : Authorship.placerAfter(write, rbac.ruleResolver());
         if (unchanged.isEmpty() && !isTerminating) {
             check(write, warnings);
+            if (!placer.equals(write.caller())) {
+                checkPlacer(write, placer, warnings);
+            }
         }
         write.oldObject()
                 .filter(old ->
@@ -104,7 +112,7 @@ public final class KubeFedAdmission implements TranslationAdmission {
                 .edit(root -> {
                     unchanged.ifPresentOrElse(
                             old -> Authorship.retain(root, old),
-                            () -> Authorship.set(root, write.caller()));
+                            () -> Authorship.set(root, write.caller(), placer));
                     if (!isTerminating
                             && Ownership.needsFinalizer(write.type())
                             && !Ownership.hasFinalizer(write.object(), Ownership.FINALIZER)) {
@@ -128,13 +136,9 @@ public final class KubeFedAdmission implements TranslationAdmission {
     private void check(ObjectWrite write, Consumer<String> warnings) {
         Document object = write.object();
         UserIdentity caller = write.caller();
-        StoreContext context =
-                context(
-                        Map.of(
-                                new ResourceKey(write.type(), object.namespace(), object.name()),
-                                object));
+        StoreContext context = contextAfter(write);
         if (write.type().group().equals(KubeFedNames.TYPES_GROUP)) {
-            checkFederated(object, caller, context, warnings);
+            checkFederated(object, caller, caller, context, warnings);
             return;
         }
         if (write.type().equals(KubeFedNames.CLUSTERS)) {
@@ -165,13 +169,34 @@ public final class KubeFedAdmission implements TranslationAdmission {
                                     new ResourceType(KubeFedNames.TYPES_GROUP, plural),
                                     object.namespace(),
                                     object.name()))
-                    .ifPresent(target -> checkFederated(target, caller, context, _ -> {}));
+                    .ifPresent(target -> checkFederated(target, caller, caller, context, _ -> {}));
+        }
+    }
+
+    /** Checks that an earlier author, whose members the object keeps, can write its new policy. */
+    private void checkPlacer(ObjectWrite write, UserIdentity placer, Consumer<String> warnings) {
+        String notice =
+                "its policy is still written with the permissions of \"%s\"; to use yours, set the annotation %s to a new value"
+                        .formatted(placer.user(), PolicyAuthor.TAKE_OVER_ANNOTATION);
+        warnings.accept(notice);
+        if (write.type().group().equals(KubeFedNames.TYPES_GROUP)) {
+            try {
+                checkFederated(
+                        write.object(), write.caller(), placer, contextAfter(write), _ -> {});
+            } catch (ApiException e) {
+                throw new ApiException(
+                        e.status().code(), e.status().reason(), e.getMessage() + "; " + notice);
+            }
         }
     }
 
     /** Accepts what depends on objects that may still be applied. The controller checks it then. */
     private void checkFederated(
-            Document object, UserIdentity caller, StoreContext context, Consumer<String> warnings) {
+            Document object,
+            UserIdentity caller,
+            UserIdentity placer,
+            StoreContext context,
+            Consumer<String> warnings) {
         if (FederatedType.of(object.kind(), context).isEmpty()) {
             warnings.accept("no FederatedTypeConfig enables " + object.kind() + " yet");
             return;
@@ -190,7 +215,7 @@ public final class KubeFedAdmission implements TranslationAdmission {
             } else {
                 natives.conflict(translation)
                         .ifPresentOrElse(
-                                warnings, () -> natives.writePlaced(translation, caller, caller));
+                                warnings, () -> natives.writePlaced(translation, caller, placer));
             }
         } catch (ApiException e) {
             throw Refusals.at("spec", object, e);
@@ -229,6 +254,12 @@ public final class KubeFedAdmission implements TranslationAdmission {
         rbac.require(
                 caller,
                 AccessRequest.Resource.of(verb, key.type(), key.namespace()).withName(key.name()));
+    }
+
+    private StoreContext contextAfter(ObjectWrite write) {
+        Document object = write.object();
+        return context(
+                Map.of(new ResourceKey(write.type(), object.namespace(), object.name()), object));
     }
 
     private StoreContext context(Map<ResourceKey, Document> pending) {

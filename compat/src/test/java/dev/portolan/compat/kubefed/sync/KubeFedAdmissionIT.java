@@ -10,6 +10,8 @@ import dev.portolan.model.resource.Namespace;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
+
 /** Tests that KubeFed's objects are validated, and give their authors no further rights. */
 class KubeFedAdmissionIT extends KubeFedFixture {
     @Test
@@ -190,6 +192,41 @@ class KubeFedAdmissionIT extends KubeFedFixture {
         awaitCode(DEPLOYMENT, 200);
         assertThat(api.get(POLICIES + "federateddeployment-a").text("status", "author", "user"))
                 .isEqualTo("ann");
+    }
+
+    @Test
+    void anAdministratorsEditLendsNoClustersWithoutATakeOver() {
+        String object = FEDERATED + "federatedconfigmaps/a";
+        String policy = POLICIES + "federatedconfigmap-a";
+        api.expect(
+                201,
+                "root",
+                "POST",
+                RBAC + "namespaces/default/rolebindings",
+                binding("ann", "edit"));
+        api.expect(201, "ann", "POST", FEDERATED + "federatedconfigmaps", federated("a", DATA));
+        for (String value : List.of("'first'", "'second'")) {
+            api.expect(
+                    200,
+                    "root",
+                    "PATCH",
+                    object,
+                    "{'spec': {'template': {'data': {'k': " + value + "}}}}");
+            awaitField(CONFIG_MAP, "/data/k", value);
+        }
+
+        api.expect(200, "ann", "PATCH", object, "{'metadata': {'annotations': null}}");
+        api.expect(200, "ann", "DELETE", policy, "");
+        awaitCode(policy, 200);
+        assertThat(api.get(policy).text("status", "author", "user")).isEqualTo("ann");
+
+        api.expect(
+                200,
+                "root",
+                "PATCH",
+                object,
+                "{'metadata': {'annotations': {'portolan.dev/take-over': '1'}}}");
+        awaitField(policy, "/status/author/user", "'root'");
     }
 
     @Test
