@@ -26,9 +26,10 @@ public final class Impersonation {
      */
     public static void authorize(
             RbacAuthorizer rbacAuthorizer, UserIdentity caller, UserIdentity impersonated) {
-        rbacAuthorizer.require(caller, userPermission(impersonated.user()));
+        rbacAuthorizer.requireUnaudited(caller, userPermission(impersonated.user()));
         for (String group : impersonated.groups()) {
-            rbacAuthorizer.require(caller, impersonatePermission("groups", Namespace.NONE, group));
+            rbacAuthorizer.requireUnaudited(
+                    caller, impersonatePermission("groups", Namespace.NONE, group));
         }
     }
 

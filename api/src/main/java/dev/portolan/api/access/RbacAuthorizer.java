@@ -1,5 +1,7 @@
 package dev.portolan.api.access;
 
+import java.util.function.BooleanSupplier;
+import dev.portolan.api.protocol.AuditAnnotations;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.FailureStatus;
@@ -48,12 +50,19 @@ public final class RbacAuthorizer {
     }
 
     /**
-     * Checks that the caller has a permission.
+     * Checks that the caller has the permission for a request, and records that for the audit log.
      *
      * @throws ApiException 403 with the same message as kube-apiserver
      */
     public void require(UserIdentity caller, AccessRequest accessRequest) {
-        if (!allows(caller, accessRequest)) {
+        AccessTrail.addRequired(accessRequest);
+requireUnaudited(caller, accessRequest);
+AuditAnnotations.add(AuditAnnotations.DECISION, "allow");
+}
+
+/** Checks a permission that precedes the decision on the request itself. */
+void requireUnaudited(UserIdentity caller, AccessRequest accessRequest) {
+if (!allows(caller, accessRequest)) {
             throw forbidden(caller, accessRequest);
         }
     }
@@ -77,7 +86,10 @@ public final class RbacAuthorizer {
 
     /** Returns true if the caller has a permission. */
     public boolean allows(UserIdentity caller, AccessRequest accessRequest) {
-        return findGrant(caller, accessRequest).isPresent();
+        BooleanSupplier isGranted = () -> findGrant(caller, accessRequest).isPresent();
+if (!isGranted.getAsBoolean()) { return false; }
+AccessTrail.addGrant(isGranted);
+return true;
     }
 
     /**
@@ -101,8 +113,9 @@ return request.namespace().equals(Namespace.SYSTEM) && request instanceof Access
 
     /** Returns the members on which the caller may place the objects of a namespace. */
     public PlacePermission placePermission(UserIdentity caller, Namespace namespace) {
-        return PlacePermission.of(ruleResolver, caller, namespace);
-    }
+        PlacePermission granted = PlacePermission.of(ruleResolver, caller, namespace);
+AccessTrail.addGrant(() -> PlacePermission.of(ruleResolver, caller, namespace).covers(granted));
+return granted; }
 
     public RuleResolver ruleResolver() {
         return ruleResolver;

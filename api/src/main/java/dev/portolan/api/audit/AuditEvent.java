@@ -12,6 +12,7 @@ import dev.portolan.api.body.RequestBodyParser;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.protocol.AuditAnnotations;
 import dev.portolan.api.protocol.RequestPath;
 import dev.portolan.api.security.AuthenticationResult;
 import dev.portolan.api.security.UserIdentity;
@@ -185,8 +186,9 @@ final class AuditEvent implements RequestAudit {
             status.put("status", "Failure");
         }
         status.put("code", code);
-        if (code != 401 && code != 429 && code != CLIENT_CLOSED_REQUEST) {
-            annotate("authorization.k8s.io/decision", code == 403 ? "forbid" : "allow");
+        // With any other status, only the authorizer knows whether it was asked.
+        if (code < 400 || code == 403) {
+            annotate(AuditAnnotations.DECISION, code == 403 ? "forbid" : "allow");
         }
     }
 

@@ -27,11 +27,16 @@ public final class RequestPermit implements AutoCloseable {
     /** Queue entries, promises and frame headers of one pending write. */
     private static final int WRITE_OVERHEAD_BYTES = 512;
 
+    /** The longest time for which a stream sends without a check of its caller's access. */
+    private static final long GUARD_INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
+
     private final UserFlowAccount account;
     private final long maxWaitNanos;
     private final ExecutorService executor;
 
     private volatile @Nullable Thread ownThread;
+    private volatile Runnable guard = () -> {};
+    private volatile long guardedAtNanos = System.nanoTime();
 
     // guarded by this
     private long allowanceNanos;
@@ -162,6 +167,15 @@ public final class RequestPermit implements AutoCloseable {
     }
 
     /**
+     * Makes {@link #encode} run a check every few seconds, at the user's cost.
+     *
+     * @param check throws to end the stream; must not block
+     */
+    public void guardOutput(Runnable check) {
+        guard = check;
+    }
+
+    /**
      * Waits until the user has output buffer capacity, then encodes the next chunk of a stream. The
      * chunk is already counted by {@link #reserveOutput} on return.
      *
@@ -214,6 +228,10 @@ public final class RequestPermit implements AutoCloseable {
             throws InterruptedException {
         account.awaitCapacity(true, deadlineNanos);
         long startNanos = System.nanoTime();
+        if (startNanos - guardedAtNanos >= GUARD_INTERVAL_NANOS) {
+            guard.run();
+            guardedAtNanos = startNanos;
+        }
         Optional<T> chunk = encoder.get();
         charge(System.nanoTime() - startNanos);
         chunk.ifPresent(encoded -> reserveOutput(size.applyAsInt(encoded)));

@@ -1,10 +1,16 @@
 package dev.portolan.api.grpc;
 
+import dev.portolan.api.access.AccessTrail;
 import dev.portolan.api.audit.RequestAudit;
+import dev.portolan.api.protocol.AuditAnnotations;
+import dev.portolan.model.access.AccessRequest;
 
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.grpc.common.GrpcStatus;
+
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 /** Completes the audit record of a gRPC call from its HTTP/2 response. */
 final class GrpcCallAudit {
@@ -24,6 +30,25 @@ final class GrpcCallAudit {
             });
         }
         response.endHandler(_ -> complete(response, audit));
+    }
+
+    /**
+     * Runs the work of a call, and adds each permission that it needs to the call's event. The URL
+     * of a call names no object.
+     */
+    static <T> T namingObjects(BiConsumer<String, String> annotations, Supplier<T> work) {
+        var trail = new AccessTrail();
+        try {
+            return AuditAnnotations.sendTo(annotations, () -> trail.record(work));
+        } finally {
+            int index = 0;
+            for (AccessRequest access : trail.required()) {
+                String name = access instanceof AccessRequest.Resource object ? object.name() : "";
+                annotations.accept(
+                        "authorization.portolan.dev/access-" + index++,
+                        access + (name.isEmpty() ? "" : ", named \"" + name + "\""));
+            }
+        }
     }
 
     /** Logs the end of a call. Vert.x calls no end handler for a call that its client cancels. */

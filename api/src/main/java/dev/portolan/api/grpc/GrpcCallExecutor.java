@@ -10,6 +10,7 @@ import dev.portolan.api.flow.RequestPermit;
 import dev.portolan.api.flow.ThrottledException;
 import dev.portolan.api.listener.RequestTracer;
 import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.AuditAnnotations;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.resource.StoreException;
 
@@ -96,6 +97,7 @@ final class GrpcCallExecutor {
     private <Q extends Message, A extends MessageLite> void serveUnary(
             GrpcServerRequest<Q, A> call, UnaryHandler<Q, A> handler) {
         Context context = vertx.getOrCreateContext();
+        BiConsumer<String, String> annotations = AuditAnnotations.current();
         onRequest(
                 call,
                 (request, caller, permit) -> {
@@ -104,8 +106,13 @@ final class GrpcCallExecutor {
                                 // A queued call keeps its message even if the client cancels it.
                                 permit.reserveInput(request.getSerializedSize());
                                 A response =
-                                        permit.execute(
-                                                () -> handleUnary(call, request, caller, handler));
+                                        permit.execute(() ->
+                                                GrpcCallAudit.namingObjects(
+                                                        annotations,
+                                                        () ->
+                                                                handleUnary(
+                                                                        call, request, caller,
+                                                                        handler)));
                                 int bytes = response.getSerializedSize();
                                 permit.reserveOutput(bytes);
                                 context.runOnContext(_ ->
@@ -154,16 +161,18 @@ final class GrpcCallExecutor {
             BiConsumer<Q, UserIdentity> authorizer,
             WatchSubscriber<Q, A> subscriber) {
         Context context = vertx.getOrCreateContext();
+        BiConsumer<String, String> annotations = AuditAnnotations.current();
         onRequest(
                 call,
                 (request, caller, permit) -> {
                     GrpcWatchStream<A> responses = new GrpcWatchStream<>(context, call, permit);
-                    Runnable subscribe =
+                    Supplier<Boolean> subscribe =
                             () -> {
                                 UserIdentity identity = impersonate(call, caller);
                                 UnsignedFields.requireInRange(request);
                                 authorizer.accept(request, identity);
                                 subscriber.subscribe(request, identity, responses);
+                                return true;
                             };
                     Runnable reauthorize =
                             () ->
@@ -173,7 +182,9 @@ final class GrpcCallExecutor {
                             () -> {
                                 requireSmallRequest(request);
                                 permit.startWatch();
-                                execute(permit, subscribe);
+                                permit.guardOutput(reauthorize);
+                                permit.execute(
+                                        () -> GrpcCallAudit.namingObjects(annotations, subscribe));
                                 reauthorizeUntilEnd(
                                         () -> responses.awaitEnd(reauthorizeInterval),
                                         () -> execute(permit, reauthorize));

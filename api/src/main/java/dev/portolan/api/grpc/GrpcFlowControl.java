@@ -5,6 +5,7 @@ import dev.portolan.api.flow.ClientConnection;
 import dev.portolan.api.flow.FlowControl;
 import dev.portolan.api.flow.RequestPermit;
 import dev.portolan.api.flow.ThrottledException;
+import dev.portolan.api.protocol.AuditAnnotations;
 import dev.portolan.api.security.UserIdentity;
 
 import io.vertx.core.Handler;
@@ -64,7 +65,12 @@ final class GrpcFlowControl {
         }
         String encoding = request.getHeader("grpc-encoding");
         if (encoding == null || encoding.equals("identity")) {
-            next.handle(new BoundedGrpcRequest(request, permit));
+            AuditAnnotations.sendTo(
+                    audit::addAnnotation,
+                    () -> {
+                        next.handle(new BoundedGrpcRequest(request, permit));
+                        return true;
+                    });
         } else {
             // Vert.x would inflate 256 KiB to 256 MiB, on the event loop.
             request.response().putHeader("grpc-accept-encoding", "identity");

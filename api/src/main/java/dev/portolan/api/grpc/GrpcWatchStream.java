@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 
 import dev.portolan.api.flow.RequestPermit;
 import dev.portolan.api.flow.ThrottledException;
+import dev.portolan.api.protocol.ApiException;
 import dev.portolan.model.resource.ResourceStore.Subscription;
 
 import io.vertx.core.Context;
@@ -93,8 +94,10 @@ final class GrpcWatchStream<A extends MessageLite> {
         try {
             permit.encode(() -> Optional.of(response.get()), MessageLite::getSerializedSize)
                     .ifPresent(this::send);
-        } catch (ThrottledException e) {
+        } catch (ThrottledException | RpcException e) {
             end(e);
+        } catch (ApiException e) {
+            end(RpcException.from(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             close();

@@ -190,7 +190,7 @@ public final class StoreBackedPlacementOperations implements PlacementOperations
 
     @Override
     public Placement find(WorkloadRef workload, UserIdentity caller) {
-        authorizeRead("get", workload.namespace(), caller);
+        manifestWriter.authorize(caller, "get", Placement.key(workload));
         return placementReader.find(workload);
     }
 
@@ -202,7 +202,7 @@ public final class StoreBackedPlacementOperations implements PlacementOperations
     @Override
     public Explanation explain(
             WorkloadRef workload, Optional<Revision> atRevision, UserIdentity caller) {
-        authorizeRead("get", workload.namespace(), caller);
+        manifestWriter.authorize(caller, "get", Placement.key(workload));
         Placement placement =
                 atRevision
                         .map(revision -> placementReader.find(workload, revision))

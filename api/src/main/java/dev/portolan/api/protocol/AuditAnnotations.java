@@ -7,6 +7,9 @@ import java.util.function.Supplier;
  * The way from the request that the current thread handles to the annotations of its audit event.
  */
 public final class AuditAnnotations {
+    /** The key of the authorizer's decision, which is {@code allow} or {@code forbid}. */
+    public static final String DECISION = "authorization.k8s.io/decision";
+
     private static final ScopedValue<BiConsumer<String, String>> CURRENT =
             ScopedValue.newInstance();
 
@@ -19,8 +22,11 @@ public final class AuditAnnotations {
 
     /** Annotates the current request, if it is audited. The first value of a key stays. */
     public static void add(String key, String value) {
-        if (CURRENT.isBound()) {
-            CURRENT.get().accept(key, value);
-        }
+        current().accept(key, value);
+    }
+
+    /** Returns the receiver of the current request's annotations, for use on another thread. */
+    public static BiConsumer<String, String> current() {
+        return CURRENT.orElse((_, _) -> {});
     }
 }

@@ -35,6 +35,11 @@ public interface WatchEventSource {
          */
         boolean send(Supplier<Optional<byte[]>> encoder) throws InterruptedException;
 
+        /** Makes the checks of {@link #send} without an event, so that a quiet stream ends too. */
+        default boolean isOpen() throws InterruptedException {
+            return send(Optional::empty);
+        }
+
         /** Sends a small last event, even if flow control has refused further ones. */
         default void sendLast(byte[] event) throws InterruptedException {
             send(event);

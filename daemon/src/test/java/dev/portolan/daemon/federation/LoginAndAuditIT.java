@@ -16,6 +16,7 @@ import com.nimbusds.jose.util.Base64URL;
 import dev.portolan.api.grpc.v1.FollowRequest;
 import dev.portolan.api.grpc.v1.ObjectType;
 import dev.portolan.api.grpc.v1.PlaceBatchRequest;
+import dev.portolan.api.grpc.v1.PlaceRequest;
 import dev.portolan.api.grpc.v1.PlacementServiceGrpcClient;
 import dev.portolan.api.grpc.v1.ReplicaServiceGrpcClient;
 import dev.portolan.cli.client.UserKubeconfig;
@@ -374,6 +375,42 @@ class LoginAndAuditIT {
                 assertThat(read(log))
                         .extracting(AuditEvents::summary)
                         .contains("admin patch services/twice 201"));
+    }
+
+    @Test
+    void recordsNoDecisionBeforeAuthorization() throws Exception {
+        assumeFalse(USE_KUBE_APISERVER);
+        api.send(ADMIN_TOKEN, "GET", "/api/v1/configmaps/undecided", "", "Impersonate-User", "bob");
+
+        await().untilAsserted(() ->
+                assertThat(read(log))
+                        .filteredOn(event -> event.text("requestURI").endsWith("/undecided"))
+                        .extracting(
+                                event -> event.text("annotations", "authorization.k8s.io/decision"))
+                        .containsExactly(""));
+    }
+
+    @Test
+    void namesTheObjectOfAGrpcDryRun() throws Exception {
+        assumeFalse(USE_KUBE_APISERVER);
+        var request =
+                PlaceRequest.newBuilder()
+                        .setDryRun(true)
+                        .setManifest("{apiVersion: v1, kind: ConfigMap, metadata: {name: tried}}")
+                        .build();
+        try (var caller = node.grpcCaller()) {
+            assertThatThrownBy(() -> caller.call(PlacementServiceGrpcClient.Place, request))
+                    .hasMessageContaining("no policy selects");
+        }
+
+        await().untilAsserted(() ->
+                assertThat(read(log))
+                        .filteredOn(event -> event.text("requestURI").endsWith("/Place"))
+                        .map(event ->
+                                event.text("annotations", "authorization.portolan.dev/access-0"))
+                        .singleElement()
+                        .asString()
+                        .contains("patch", "configmaps", "default", "tried"));
     }
 
     @Test

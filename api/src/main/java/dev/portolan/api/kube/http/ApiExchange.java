@@ -329,8 +329,8 @@ final class ApiExchange {
     }
 
     /**
-     * Runs a watch. Throttling and shutdown end it cleanly, so that the client resumes from its
-     * last event.
+     * Runs a watch. Throttling, revocation and shutdown end it cleanly, so that the client resumes
+     * from its last event.
      */
     private void runWatch(ApiResponse.Stream stream, ConnectionSink sink) {
         try {
@@ -339,6 +339,8 @@ final class ApiExchange {
             Thread.currentThread().interrupt();
         } catch (ThrottledException e) {
             LOG.debug("event=watch-throttled reason=\"{}\"", e.getMessage());
+        } catch (ApiException e) {
+            LOG.info("event=stream-revoked path={} reason=\"{}\"", request.path(), e.getMessage());
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.portolan.api.kube.http;
 
+import dev.portolan.api.access.AccessTrail;
 import dev.portolan.api.access.Impersonation;
 import dev.portolan.api.audit.AuditLog;
 import dev.portolan.api.audit.RequestAudit;
@@ -33,6 +34,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The HTTP entry point of the Kubernetes API. It authenticates each request on the event loop,
@@ -75,10 +77,7 @@ public final class ApiHttpHandler implements AutoCloseable {
 
     /** Handles a request; called on its event loop. */
     public void handle(HttpServerRequest request) {
-        AuthenticationResult authentication =
-                authenticator.authenticate(
-                        Optional.ofNullable(request.getHeader(HttpHeaders.AUTHORIZATION)),
-                        () -> HttpsListener.peerCertificates(request.connection()));
+        AuthenticationResult authentication = authenticate(request);
         UserIdentity caller =
                 authentication instanceof AuthenticationResult.Authenticated authenticated
                         ? authenticated.identity()
@@ -106,13 +105,49 @@ public final class ApiHttpHandler implements AutoCloseable {
         Function<byte[], ApiResponse> handler =
                 authentication instanceof AuthenticationResult.Rejected
                         ? _ -> ApiErrors.unauthorized().status().toResponse()
-                        : bytes -> callApi(request, caller, bytes, audit);
+                        : bytes ->
+                                guarded(
+                                        request,
+                                        authentication,
+                                        permit.get(),
+                                        () -> callApi(request, caller, bytes, audit));
         try {
             exchange.start(body, handler, executor);
         } catch (RejectedExecutionException closing) {
             permit.get().close();
             connection.abort();
         }
+    }
+
+    private AuthenticationResult authenticate(HttpServerRequest request) {
+        return authenticator.authenticate(
+                Optional.ofNullable(request.getHeader(HttpHeaders.AUTHORIZATION)),
+                () -> HttpsListener.peerCertificates(request.connection()));
+    }
+
+    /**
+     * Calls the API, and makes a stream end with the permissions that opened it. A watch also ends
+     * with its credentials. A pod's stream does not, because a client cannot resume it with a
+     * renewed token.
+     */
+    private ApiResponse guarded(
+            HttpServerRequest request,
+            AuthenticationResult authentication,
+            RequestPermit permit,
+            Supplier<ApiResponse> call) {
+        var trail = new AccessTrail();
+        ApiResponse response = trail.record(call);
+        if (response instanceof ApiResponse.Proxied) {
+            permit.guardOutput(trail::requireStillGranted);
+        } else if (response instanceof ApiResponse.Stream) {
+            permit.guardOutput(() -> {
+                if (!authenticate(request).equals(authentication)) {
+                    throw ApiErrors.unauthorized();
+                }
+                trail.requireStillGranted();
+            });
+        }
+        return response;
     }
 
     private ApiResponse callApi(

@@ -2,6 +2,7 @@ package dev.portolan.api.kube.http;
 
 import dev.portolan.api.flow.RequestPermit;
 import dev.portolan.api.flow.ThrottledException;
+import dev.portolan.api.protocol.ApiException;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.view.MemberStream;
 
@@ -186,7 +187,7 @@ final class StreamProxy {
                     chunk.isPresent();
                     chunk = stream.read(IDLE_CHECK_INTERVAL)) {
                 if (chunk.get().length == 0
-                        ? isMemberLost.getAsBoolean()
+                        ? isMemberLost.getAsBoolean() || !sink.isOpen()
                         : !sink.send(chunk.get())) {
                     return false;
                 }
@@ -194,6 +195,9 @@ final class StreamProxy {
             return true;
         } catch (MemberException | ThrottledException e) {
             LOG.debug("event=stream-broken path={} reason=\"{}\"", request.path(), e.getMessage());
+            return false;
+        } catch (ApiException e) {
+            LOG.info("event=stream-revoked path={} reason=\"{}\"", request.path(), e.getMessage());
             return false;
         }
     }

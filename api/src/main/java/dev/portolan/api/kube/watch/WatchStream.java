@@ -95,7 +95,7 @@ final class WatchStream implements WatchEventSource {
     private boolean sendInitial(Sink sink) throws InterruptedException {
         try {
             return sendInitialEvents(sink);
-        } catch (ThrottledException e) {
+        } catch (ThrottledException | ApiException e) {
             sink.sendLast(
                     encoder.error(ApiErrors.expired(e.getMessage() + ": list, and watch again")));
             return false;
@@ -125,7 +125,7 @@ final class WatchStream implements WatchEventSource {
             if (!now.isBefore(deadline)) {
                 return;
             }
-            if (options.bookmarks() && !now.isBefore(nextBookmark)) {
+            if (!now.isBefore(nextBookmark)) {
                 nextBookmark = now.plus(BOOKMARK_INTERVAL);
                 // Otherwise the revision of a quiet type would fall out of the history.
                 lastRevision =
@@ -134,14 +134,15 @@ final class WatchStream implements WatchEventSource {
                                 .filter(revision ->
                                         signals.isEmpty() && revision.isAfter(lastRevision))
                                 .orElse(lastRevision);
-                if (!sink.send(encoder.bookmark(lastRevision, false))) {
+                boolean isOpen =
+                        options.bookmarks()
+                                ? sink.send(encoder.bookmark(lastRevision, false))
+                                : sink.isOpen();
+                if (!isOpen) {
                     return;
                 }
             }
-            Instant wakeAt =
-                    options.bookmarks() && nextBookmark.isBefore(deadline)
-                            ? nextBookmark
-                            : deadline;
+            Instant wakeAt = nextBookmark.isBefore(deadline) ? nextBookmark : deadline;
             boolean idle = signals.isEmpty();
             Optional<WatchSignal> signal = signals.poll(Duration.between(now, wakeAt));
             if (idle) {
