@@ -28,6 +28,7 @@ api:
   # oidc: {issuerUrl: "https://id.example.org", clientId: portolan}         # all keys: docs/guides/security.md
   names: []                         # additional subject alternative names for the serving certificate
   tokens: []                        # static bearer tokens: {tokenFile, user, groups}
+  maxTokenLifetime: 8760h       # of ServiceAccount tokens
 grpc:
   listen: 0.0.0.0:8444
 console:

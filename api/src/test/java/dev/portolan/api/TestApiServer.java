@@ -60,7 +60,10 @@ public final class TestApiServer implements AutoCloseable {
                                                 EndpointSecurity.of(BearerTokens.NONE)
                                                         .withServiceAccounts(
                                                                 new ServiceAccountTokens(
-                                                                        authority, store, clock))))
+                                                                        authority,
+                                                                        store,
+                                                                        clock,
+                                                                        Duration.ofDays(365)))))
                         .withTokens(new BearerTokens(tokens))
                         .withAdmissions(BuiltInAdmissionChecks.inOrder(catalog));
         RandomGenerator random = RandomGenerator.getDefault();

@@ -2,6 +2,7 @@ package dev.portolan.config;
 
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,12 +15,22 @@ import java.util.Optional;
  * @param tls an additional serving certificate for the Kubernetes and gRPC APIs
  * @param oidc the issuer whose ID tokens are accepted
  * @param audit the audit log; empty to write none
+ * @param maxTokenLifetime the longest time for which a ServiceAccount token is valid, also if it
+ *     was issued for longer
  */
 public record SecurityConfig(
-        Optional<Path> keyFile, Optional<ApiTls> tls, Optional<Oidc> oidc, Optional<Audit> audit) {
+        Optional<Path> keyFile,
+        Optional<ApiTls> tls,
+        Optional<Oidc> oidc,
+        Optional<Audit> audit,
+        Duration maxTokenLifetime) {
     public static final SecurityConfig DEFAULTS =
             new SecurityConfig(
-                    Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Duration.ofDays(365));
 
     /**
      * The PEM files of a certificate that is served to clients that ask for one of its DNS names.

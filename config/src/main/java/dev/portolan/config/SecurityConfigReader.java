@@ -2,6 +2,7 @@ package dev.portolan.config;
 
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,15 @@ final class SecurityConfigReader {
 
     SecurityConfig read() {
         return new SecurityConfig(
-                settings.optionalPath("encryption.keyFile"), tls(), oidc(), audit());
+                settings.optionalPath("encryption.keyFile"),
+                tls(),
+                oidc(),
+                audit(),
+                settings.duration(
+                        "api.maxTokenLifetime",
+                        SecurityConfig.DEFAULTS.maxTokenLifetime(),
+                        Duration.ofHours(1),
+                        Duration.ofDays(3650)));
     }
 
     private Optional<SecurityConfig.ApiTls> tls() {

@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.charset.StandardCharsets;
 import java.text.ParseException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -68,6 +69,7 @@ public final class ServiceAccountTokens {
     private final MACVerifier verifier;
     private final ResourceStore store;
     private final InstantSource clock;
+    private final Duration maxLifetime;
 
     /**
      * The claims of tokens with a valid signature, by the token's SHA-256. A client sends one token
@@ -87,7 +89,10 @@ public final class ServiceAccountTokens {
     public record Verified(UserIdentity identity, String uid, List<String> audiences) {}
 
     public ServiceAccountTokens(
-            CertificateAuthority authority, ResourceStore store, InstantSource clock) {
+            CertificateAuthority authority,
+            ResourceStore store,
+            InstantSource clock,
+            Duration maxLifetime) {
         byte[] key = authority.deriveKey("service-account-tokens");
         try {
             this.signer = new MACSigner(key);
@@ -97,6 +102,12 @@ public final class ServiceAccountTokens {
         }
         this.store = store;
         this.clock = clock;
+        this.maxLifetime = maxLifetime;
+    }
+
+    /** Returns the age from which a token is refused, whatever its expiry. */
+    public Duration maxLifetime() {
+        return maxLifetime;
     }
 
     /**
@@ -152,7 +163,10 @@ public final class ServiceAccountTokens {
         Namespace namespace = Namespace.of(objects.path("namespace").asText());
         boolean valid =
                 !shared.isEmpty()
-                        && clock.instant().getEpochSecond() < claims.at("exp").asLong()
+                        && clock.instant().getEpochSecond()
+                                < Math.min(
+                                        claims.at("exp").asLong(),
+                                        claims.at("iat").asLong() + maxLifetime.toSeconds())
                         && Stream.concat(
                                         Stream.of(ResourceType.SERVICE_ACCOUNTS),
                                         BINDABLE_KINDS.values().stream())

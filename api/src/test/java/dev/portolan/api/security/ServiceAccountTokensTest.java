@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Base64;
@@ -28,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 
 class ServiceAccountTokensTest {
     private static final Instant NOW = Instant.parse("2026-05-01T12:00:00Z");
+    private static final Duration MAX_LIFETIME = Duration.ofDays(1);
     private static final List<String> API = List.of(ServiceAccountTokens.API_AUDIENCE);
 
     @TempDir private Path pki;
@@ -51,7 +53,10 @@ class ServiceAccountTokensTest {
         InstantSource clock = InstantSource.fixed(NOW);
         assertThat(
                         new ServiceAccountTokens(
-                                        CertificateAuthority.inMemory("other", clock), store, clock)
+                                        CertificateAuthority.inMemory("other", clock),
+                                        store,
+                                        clock,
+                                        MAX_LIFETIME)
                                 .verify(token, API))
                 .isEmpty();
     }
@@ -70,6 +75,14 @@ class ServiceAccountTokensTest {
         store.write(Write.delete(account.key(), account.revision()));
         create(store, ResourceType.SERVICE_ACCOUNTS, "3");
         assertThat(node(NOW).verify(unbound, API)).isEmpty();
+    }
+
+    @Test
+    void endsAtTheMaximumLifetimeWhateverItsExpiry() {
+        String token = node(NOW).issue(account, Optional.empty(), API, NOW.plusSeconds(1L << 32));
+
+        assertThat(node(NOW.plus(MAX_LIFETIME).minusSeconds(1)).verify(token, API)).isPresent();
+        assertThat(node(NOW.plus(MAX_LIFETIME)).verify(token, API)).isEmpty();
     }
 
     @Test
@@ -100,7 +113,10 @@ class ServiceAccountTokensTest {
             InstantSource clock = InstantSource.fixed(NOW);
             var follower =
                     new ServiceAccountTokens(
-                            CertificateAuthority.loadOrCreate(pki, "test", clock), behind, clock);
+                            CertificateAuthority.loadOrCreate(pki, "test", clock),
+                            behind,
+                            clock,
+                            MAX_LIFETIME);
             var resumed = new CountDownLatch(1);
 
             assertThat(follower.catchUpIfBehind(token, resumed::countDown)).isTrue();
@@ -129,7 +145,7 @@ class ServiceAccountTokensTest {
     private ServiceAccountTokens node(Instant now) {
         InstantSource clock = InstantSource.fixed(now);
         return new ServiceAccountTokens(
-                CertificateAuthority.loadOrCreate(pki, "test", clock), store, clock);
+                CertificateAuthority.loadOrCreate(pki, "test", clock), store, clock, MAX_LIFETIME);
     }
 
     private static StoredObject create(ResourceStore store, ResourceType type, String uid) {

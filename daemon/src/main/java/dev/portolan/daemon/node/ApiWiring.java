@@ -85,7 +85,11 @@ final class ApiWiring {
         security =
                 SecurityWiring.start(config.security(), environment, registry, lifecycle)
                         .withServiceAccounts(
-                                new ServiceAccountTokens(core.authority(), store, clock));
+                                new ServiceAccountTokens(
+                                        core.authority(),
+                                        store,
+                                        clock,
+                                        config.security().maxTokenLifetime()));
         PortolanConfig.Fairness fairness = config.fairness();
         flowControl =
                 new FlowControl(

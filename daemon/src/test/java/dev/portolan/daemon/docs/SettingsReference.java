@@ -38,6 +38,8 @@ final class SettingsReference {
                     "api.tls",
                     "security.oidc",
                     "api.oidc",
+                    "security.maxTokenLifetime",
+                    "api.maxTokenLifetime",
                     "security.audit",
                     "audit");
 

@@ -94,7 +94,8 @@ public final class TokenHandler {
             ServiceAccountTokens issuer, RequestPath.Resource path, ObjectNode request) {
         JsonNode spec = request.path("spec");
         List<String> audiences = audiencesOf(spec);
-        long seconds = expirationSecondsOf(spec);
+        long requested = expirationSecondsOf(spec);
+        long seconds = Math.min(requested, issuer.maxLifetime().toSeconds());
         StoredObject account =
                 require(
                         new ResourceKey(
@@ -115,7 +116,13 @@ public final class TokenHandler {
         response.putObject("status")
                 .put("token", issuer.issue(account, boundTo, audiences, expiry))
                 .put("expirationTimestamp", expiry.toString());
-        return ApiResponse.json(201, response);
+        return ApiResponse.json(201, response)
+                .withWarnings(
+                        seconds == requested
+                                ? List.of()
+                                : List.of(
+                                        "the token expires after %d seconds instead of %d, because of the setting api.maxTokenLifetime"
+                                                .formatted(seconds, requested)));
     }
 
     private static long expirationSecondsOf(JsonNode spec) {
