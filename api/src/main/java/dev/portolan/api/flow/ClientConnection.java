@@ -110,7 +110,7 @@ public final class ClientConnection {
         }
     }
 
-    /** Returns the client's IP address. */
+    /** Returns the client's IPv4 address or IPv6 network. */
     public String address() {
         return address;
     }

@@ -3,7 +3,10 @@ package dev.portolan.api.flow;
 import io.netty.channel.Channel;
 import io.vertx.core.net.SSLEngineOptions;
 
+import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -33,8 +36,17 @@ public final class ConnectionLimits {
                 accept(
                         channel,
                         channel.remoteAddress() instanceof InetSocketAddress remote
-                                ? remote.getHostString()
+                                ? clientOf(remote.getAddress())
                                 : ""));
+    }
+
+    /** Returns the name under which limits count an address. One IPv6 host can use a whole /64. */
+    static String clientOf(InetAddress address) {
+        if (!(address instanceof Inet6Address)) {
+            return address.getHostAddress();
+        }
+        return String.join(":", Arrays.copyOf(address.getHostAddress().split(":", -1), 4))
+                + "::/64";
     }
 
     synchronized ClientConnection accept(Channel channel, String address) {

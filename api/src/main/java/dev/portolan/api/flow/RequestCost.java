@@ -2,6 +2,7 @@ package dev.portolan.api.flow;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
+import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -64,6 +65,16 @@ public final class RequestCost {
                 && objectBytes.getAsLong() > LARGE_OBJECT_BYTES) {
             CURRENT_REQUEST.get().largeObjectLock().lock();
         }
+    }
+
+    /**
+     * Returns the user's one place in the queue for a slot that all users share. Without a user to
+     * charge, each call gets a place of its own.
+     */
+    public static Semaphore sharedSlotTurn() {
+        return CURRENT_REQUEST.isBound()
+                ? CURRENT_REQUEST.get().account().sharedSlotTurn
+                : new Semaphore(1);
     }
 
     /** Makes a call that waits for work on another thread, and charges the elapsed time. */

@@ -106,6 +106,9 @@ final class UserFlowAccount {
     /** Held by the one request that works on a large object. */
     final ReentrantLock largeObjectLock = new ReentrantLock(true);
 
+    /** Held by the one request that uses or awaits a slot that all users share. */
+    final Semaphore sharedSlotTurn = new Semaphore(1, true);
+
     private final String name;
     private final Contention contention;
 

@@ -1,5 +1,6 @@
 package dev.portolan.api.listener;
 
+import dev.portolan.api.flow.ClientConnection;
 import dev.portolan.api.flow.ConnectionLimits;
 
 import io.vertx.core.Future;
@@ -86,7 +87,10 @@ public final class HttpsListener implements AutoCloseable {
                         .requestHandler(
                                 endpoint.security()
                                         .authenticator()
-                                        .withTokenRefresh(vertx, handler));
+                                        .withTokenRefresh(
+                                                vertx,
+                                                request -> ClientConnection.of(request).address(),
+                                                handler));
         try {
             server.listen()
                     .toCompletionStage()

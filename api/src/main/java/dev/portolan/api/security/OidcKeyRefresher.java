@@ -1,5 +1,8 @@
 package dev.portolan.api.security;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Multiset;
 import com.nimbusds.jose.jwk.JWKSet;
 
 import dev.portolan.model.net.Pem;
@@ -16,6 +19,7 @@ import java.net.http.HttpResponse;
 import java.text.ParseException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -39,10 +43,12 @@ final class OidcKeyRefresher implements AutoCloseable {
 
     private final String issuer;
     private final HttpClient http;
-    private final BlockingQueue<Runnable> pendingCallbacks =
+    private final BlockingQueue<Waiter> pendingCallbacks =
             new LinkedBlockingQueue<>(MAX_WAITING_REQUESTS);
     private final Thread thread = Thread.ofVirtual().name("oidc-keys").unstarted(this::run);
     private volatile JWKSet keys = new JWKSet();
+
+    private record Waiter(String client, Runnable callback) {}
 
     OidcKeyRefresher(OidcOptions options) {
         issuer = options.issuerUrl().toString();
@@ -64,19 +70,30 @@ final class OidcKeyRefresher implements AutoCloseable {
 
     /**
      * Requests a fetch and runs the callback after it, even if it fails. Returns false if too many
-     * callbacks are pending.
+     * callbacks are pending. In a full queue, a client displaces a callback of one that has more,
+     * which then runs at once.
      */
-    boolean refresh(Runnable callback) {
-        return pendingCallbacks.offer(callback);
+    synchronized boolean refresh(String client, Runnable callback) {
+        if (pendingCallbacks.remainingCapacity() == 0) {
+            List<Waiter> waiters = List.copyOf(pendingCallbacks);
+            Multiset<String> clients =
+                    HashMultiset.create(Lists.transform(waiters, Waiter::client));
+            waiters.stream()
+                    .max(Comparator.comparingInt(waiter -> clients.count(waiter.client())))
+                    .filter(busiest -> clients.count(busiest.client()) > clients.count(client) + 1)
+                    .filter(pendingCallbacks::remove)
+                    .ifPresent(displaced -> displaced.callback().run());
+        }
+        return pendingCallbacks.offer(new Waiter(client, callback));
     }
 
     private void run() {
-        List<Runnable> callbacks = new ArrayList<>();
+        List<Waiter> callbacks = new ArrayList<>();
         try {
             while (true) {
                 pendingCallbacks.drainTo(callbacks);
                 fetchKeys();
-                callbacks.forEach(Runnable::run);
+                callbacks.forEach(waiter -> waiter.callback().run());
                 callbacks.clear();
                 Thread.sleep(MIN_FETCH_INTERVAL);
                 Optional.ofNullable(

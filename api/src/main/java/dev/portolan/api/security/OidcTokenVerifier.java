@@ -63,8 +63,9 @@ public final class OidcTokenVerifier implements AutoCloseable {
      * Requests a key refresh if the token's key is unknown. Returns true if the callback will run
      * after that refresh.
      */
-    boolean refreshKeysIfUnknown(String token, Runnable callback) {
-        return parse(token).filter(this::lacksKey).isPresent() && keyRefresher.refresh(callback);
+    boolean refreshKeysIfUnknown(String token, String client, Runnable callback) {
+        return parse(token).filter(this::lacksKey).isPresent()
+                && keyRefresher.refresh(client, callback);
     }
 
     /**

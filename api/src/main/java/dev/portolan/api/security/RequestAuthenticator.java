@@ -18,6 +18,7 @@ import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -51,9 +52,13 @@ public final class RequestAuthenticator {
      * Returns a handler that holds back a request whose ID token names an unknown key until the
      * issuer's keys have been fetched again, and one whose ServiceAccount token is newer than the
      * store until this node has caught up. {@link #authenticate} therefore never waits.
+     *
+     * @param clientOf names the sender of a request, so that senders share the places for waiting
      */
     public Handler<HttpServerRequest> withTokenRefresh(
-            Vertx vertx, Handler<HttpServerRequest> next) {
+            Vertx vertx,
+            Function<HttpServerRequest, String> clientOf,
+            Handler<HttpServerRequest> next) {
         if (oidc.isEmpty() && serviceAccounts.isEmpty()) {
             return next;
         }
@@ -70,7 +75,7 @@ public final class RequestAuthenticator {
             Optional<String> token =
                     Optional.ofNullable(request.getHeader("authorization"))
                             .flatMap(RequestAuthenticator::bearerToken);
-            if (token.isPresent() && startsRefresh(token.get(), resume)) {
+            if (token.isPresent() && startsRefresh(token.get(), clientOf.apply(request), resume)) {
                 request.pause();
             } else {
                 next.handle(request);
@@ -78,9 +83,9 @@ public final class RequestAuthenticator {
         };
     }
 
-    private boolean startsRefresh(String token, Runnable resume) {
+    private boolean startsRefresh(String token, String client, Runnable resume) {
         return (serviceAccounts.isPresent() && serviceAccounts.get().catchUpIfBehind(token, resume))
-                || (oidc.isPresent() && oidc.get().refreshKeysIfUnknown(token, resume));
+                || (oidc.isPresent() && oidc.get().refreshKeysIfUnknown(token, client, resume));
     }
 
     /** Returns the issuer of ServiceAccount tokens, if the server has one. */

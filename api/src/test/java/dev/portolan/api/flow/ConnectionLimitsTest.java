@@ -8,6 +8,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 
 import org.junit.jupiter.api.Test;
 
+import java.net.InetAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -67,6 +68,19 @@ class ConnectionLimitsTest {
         assertThat(tryConnect(new UserIdentity("bob", List.of()))).isTrue();
         first.abort();
         assertThat(tryConnect(ALICE)).isTrue();
+    }
+
+    @Test
+    void countsAnIpv6NetworkAsOneClient() {
+        assertThat(
+                        List.of(
+                                "2001:db8::1",
+                                "2001:db8::f:0:0:2",
+                                "2001:db8:0:1::1",
+                                "::ffff:192.0.2.1"))
+                .map(address -> ConnectionLimits.clientOf(InetAddress.ofLiteral(address)))
+                .containsExactly(
+                        "2001:db8:0:0::/64", "2001:db8:0:0::/64", "2001:db8:0:1::/64", "192.0.2.1");
     }
 
     private boolean tryConnect(UserIdentity user) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.portolan.api.flow.FlowControl;
+import dev.portolan.api.flow.UserLimits;
 import dev.portolan.api.grpc.v1.PlaceRequest;
 import dev.portolan.api.grpc.v1.PlacementServiceGrpcClient;
 import dev.portolan.api.grpc.v1.WhatIfRequest;
@@ -82,6 +84,24 @@ final class SimulationLimitIT {
                         RpcException.class,
                         e -> assertThat(e.reason()).isEqualTo(RpcException.Reason.OVERLOADED));
         assertThat(limit.run(() -> limit.run(() -> 2))).as("a failure frees its slot").isEqualTo(2);
+    }
+
+    @Test
+    void aTenantLeavesASlotToOthers() throws InterruptedException {
+        var limit = new SimulationLimit(Duration.ZERO);
+        var flow = new FlowControl(UserLimits.DEFAULT);
+        try (var mallory = flow.open(new UserIdentity("mallory", List.of()), "").orElseThrow()) {
+            assertThatThrownBy(() -> mallory.execute(() -> limit.run(() -> limit.run(() -> 2))))
+                    .isInstanceOf(RpcException.class);
+            int besideAnother =
+                    mallory.execute(() ->
+                            limit.run(() ->
+                                    CompletableFuture.supplyAsync(
+                                                    () -> limit.run(() -> 2),
+                                                    Thread::startVirtualThread)
+                                            .join()));
+            assertThat(besideAnother).isEqualTo(2);
+        }
     }
 
     private static boolean isInLimit(Thread caller) {

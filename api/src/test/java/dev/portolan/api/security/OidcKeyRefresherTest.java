@@ -11,6 +11,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /**
@@ -35,8 +36,15 @@ class OidcKeyRefresherTest {
                                         Map.of(),
                                         List.of("RS256")));
                 var _ = issuer.accept()) {
-            assertThat(IntStream.range(0, 1000).filter(_ -> refresher.refresh(() -> {})).count())
+            var displaced = new AtomicInteger();
+            assertThat(
+                            IntStream.range(0, 1000)
+                                    .filter(_ ->
+                                            refresher.refresh("flood", displaced::incrementAndGet))
+                                    .count())
                     .isEqualTo(256);
+            assertThat(refresher.refresh("other", () -> {})).isTrue();
+            assertThat(displaced).hasValue(1);
         }
     }
 }

@@ -37,6 +37,9 @@ public final class QuotaEnforcer {
      */
     private static final int METADATA_BYTES = 1_024;
 
+    /** The store's limit divided by this number is a reserve beyond that limit. */
+    private static final int RESERVE_DIVISOR = 4;
+
     private final ResourceStore store;
     private final Supplier<FederationState> states;
     private final Amount namespaceLimit;
@@ -177,13 +180,33 @@ public final class QuotaEnforcer {
                         usage.in(namespace).plus(inFlight.getOrDefault(namespace, Amount.ZERO)),
                         amount,
                         namespaceLimit));
+        boolean mayUseReserve =
+                growth.entrySet().stream()
+                        .allMatch(entry -> isWithinShare(usage, entry.getKey(), entry.getValue()));
         requireWithinLimit(
                 "the store",
                 "storage.total",
                 inFlight.values().stream().reduce(usage.total(), Amount::plus),
                 growth.values().stream().reduce(Amount.ZERO, Amount::plus),
-                storeLimit);
+                mayUseReserve ? storeLimit.plus(reserveShare(1)) : storeLimit);
         growth.forEach((namespace, amount) -> inFlight.merge(namespace, amount, Amount::plus));
+    }
+
+    /**
+     * Returns true if a namespace stays within an even share of the reserve. It can then grow
+     * although other tenants have filled the store.
+     */
+    private boolean isWithinShare(StorageUsage usage, Namespace namespace, Amount added) {
+        Amount wanted =
+                usage.in(namespace).plus(inFlight.getOrDefault(namespace, Amount.ZERO)).plus(added);
+        Amount share = reserveShare(Math.max(1, usage.namespaceCount()));
+        return wanted.objects() <= share.objects() && wanted.bytes() <= share.bytes();
+    }
+
+    private Amount reserveShare(int namespaces) {
+        return new Amount(
+                storeLimit.objects() / RESERVE_DIVISOR / namespaces,
+                storeLimit.bytes() / RESERVE_DIVISOR / namespaces);
     }
 
     private synchronized void release(Map<Namespace, Amount> growth) {

@@ -61,6 +61,16 @@ final class QuotaEnforcerTest {
     }
 
     @Test
+    void tenantsThatFillTheStoreLeaveOthersTheirShareOfTheReserve() {
+        create("mallory", "a", 6_800);
+        create("trudy", "a", 6_800);
+        assertThatThrownBy(() -> create("trudy", "b", 0)).hasMessageContaining("storage.total");
+
+        create("shop", "a", 0);
+        assertThatThrownBy(() -> create("shop", "b", 1_000)).hasMessageContaining("storage.total");
+    }
+
+    @Test
     void clusterScopedCustomObjectsShareTheLimitOfOneNamespace() {
         var widgets = new ResourceType("example.com", "widgets");
         store.write(

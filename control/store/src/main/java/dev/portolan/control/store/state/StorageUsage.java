@@ -63,6 +63,11 @@ public final class StorageUsage {
         return total;
     }
 
+    /** Returns the number of namespaces that hold objects. The cluster scope counts as one. */
+    public int namespaceCount() {
+        return byNamespace.size();
+    }
+
     public Amount in(Namespace namespace) {
         return byNamespace.get(namespace).orElse(Amount.ZERO);
     }
