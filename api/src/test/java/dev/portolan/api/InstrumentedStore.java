@@ -30,6 +30,7 @@ public final class InstrumentedStore implements ResourceStore, AutoCloseable {
     private final Runnable closer;
     private volatile Consumer<List<Write>> beforeWrite = _ -> {};
     private volatile Runnable beforeLinearizableRead = () -> {};
+    private final AtomicInteger pastLists = new AtomicInteger();
     private final AtomicInteger openWatches = new AtomicInteger();
     private volatile StoreException.@Nullable Reason injectedFailure;
 
@@ -58,6 +59,11 @@ public final class InstrumentedStore implements ResourceStore, AutoCloseable {
     /** Returns the number of open watches, without the server's own watch of definitions. */
     public int openWatches() {
         return openWatches.get();
+    }
+
+    /** Returns the number of calls of {@link #listAt}. */
+    public int pastLists() {
+        return pastLists.get();
     }
 
     /** Makes writes and linearizable reads fail until {@link #recover} is called. */
@@ -118,6 +124,7 @@ public final class InstrumentedStore implements ResourceStore, AutoCloseable {
 
     @Override
     public ResourceList listAt(ResourceType type, Namespace namespace, Revision revision) {
+        pastLists.incrementAndGet();
         return delegate.listAt(type, namespace, revision);
     }
 

@@ -1,14 +1,20 @@
 package dev.portolan.api.kube;
 
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
+
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoreException;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,6 +37,13 @@ final class HealthChecks {
                     "/readyz", List.of(PING, QUORUM));
     private static final ResourceKey PROBE_KEY = ResourceKey.of(ResourceType.NAMESPACES, "default");
 
+    /** Anonymous callers share a result for this time, so that they cannot load the leader. */
+    private static final Duration SHARED_RESULT_LIFETIME = Duration.ofMillis(500);
+
+    private final LoadingCache<String, Optional<String>> sharedResults =
+            CacheBuilder.newBuilder()
+                    .expireAfterWrite(SHARED_RESULT_LIFETIME)
+                    .build(CacheLoader.from(this::quorumFailure));
     private final ResourceStore store;
     private final Supplier<Optional<String>> controllerFailure;
 
@@ -61,7 +74,9 @@ final class HealthChecks {
         boolean passed = true;
         for (String check : checks) {
             Optional<String> failure =
-                    excluded.contains(check) ? Optional.empty() : failureOf(check);
+                    excluded.contains(check)
+                            ? Optional.empty()
+                            : failureOf(check, request.caller());
             passed &= failure.isEmpty();
             String success = "[+]" + check + (excluded.contains(check) ? " excluded: ok" : " ok");
             report.append(
@@ -75,9 +90,12 @@ final class HealthChecks {
                 passed && !request.query().containsKey("verbose") ? "ok" : report.toString());
     }
 
-    private Optional<String> failureOf(String check) {
+    private Optional<String> failureOf(String check, UserIdentity caller) {
         return switch (check) {
-            case QUORUM -> quorumFailure();
+            case QUORUM ->
+                    caller.equals(UserIdentity.ANONYMOUS)
+                            ? sharedResults.getUnchecked(check)
+                            : quorumFailure();
             case CONTROLLERS -> controllerFailure.get();
             default -> Optional.empty();
         };

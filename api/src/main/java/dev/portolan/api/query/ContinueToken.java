@@ -5,9 +5,11 @@ import dev.portolan.api.protocol.ApiException;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoredObject;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 
 /**
  * The {@code continue} token of a paginated list, opaque to clients.
@@ -47,6 +49,21 @@ public record ContinueToken(Revision revision, Namespace namespace, String name)
     public boolean isBefore(ResourceKey key) {
         int byNamespace = namespace.compareTo(key.namespace());
         return byNamespace < 0 || (byNamespace == 0 && name.compareTo(key.name()) < 0);
+    }
+
+    /** Returns the index at which the next page starts, in objects that are sorted by key. */
+    int firstIndexIn(List<StoredObject> objects) {
+        int low = 0;
+        int high = objects.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (isBefore(objects.get(middle).key())) {
+                high = middle;
+            } else {
+                low = middle + 1;
+            }
+        }
+        return low;
     }
 
     @Override

@@ -42,11 +42,11 @@ public record ListPage(
             int limit) {
         List<StoredObject> items = new ArrayList<>();
         List<StoredObject> candidates = collection.items();
-        for (int i = 0; i < candidates.size(); i++) {
+        for (int i = after.map(token -> token.firstIndexIn(candidates)).orElse(0);
+                i < candidates.size();
+                i++) {
             StoredObject object = candidates.get(i);
-            if (after.isPresent() && !after.get().isBefore(object.key())) {
-                continue;
-            }
+
             if (!selector.matches(object.content())) {
                 continue;
             }

@@ -8,6 +8,7 @@ import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.query.ContinueToken;
 import dev.portolan.api.query.ListPage;
 import dev.portolan.api.query.ListSelector;
+import dev.portolan.api.query.PagedLists;
 import dev.portolan.api.query.ResourceVersionOptions;
 import dev.portolan.api.schema.VersionConversion;
 import dev.portolan.model.resource.ReadConsistency;
@@ -18,9 +19,11 @@ import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
 
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The handler for get and list. A read without a resourceVersion is linearizable. If there is no
@@ -29,6 +32,7 @@ import java.util.function.Function;
 public final class ReadHandler {
     private final ResourceStore store;
     private final InstantSource clock;
+    private final PagedLists pagedLists = new PagedLists();
 
     public ReadHandler(ResourceStore store, InstantSource clock) {
         this.store = store;
@@ -71,16 +75,14 @@ public final class ReadHandler {
         ListSelector selector = ListSelector.of(request, resourceRequest.requestedKind());
         Optional<ContinueToken> after = request.parameter("continue").map(ContinueToken::parse);
         int limit = ListPage.parseLimit(request);
-        ReadResult<ResourceList> collection = readAll(resourceRequest, after);
-        ResourceList all = collection.value();
-        if (selector.fields().dependsOnVersion()) {
-            all =
-                    new ResourceList(
-                            all.revision(),
-                            VersionConversion.throughWebhook(resourceRequest.kind(), all.items()));
-        }
-        return new ReadResult<>(
-                ListPage.select(all, selector, after, limit), collection.warnings());
+List<String> warnings = new ArrayList<>();
+        Supplier<ResourceList> scan =
+                () -> {
+                    ReadResult<ResourceList> collection = readAll(resourceRequest, after);
+                    warnings.addAll(collection.warnings());
+                    ResourceList all = collection.value(); return selector.fields().dependsOnVersion() ? new ResourceList(all.revision(), VersionConversion.throughWebhook(resourceRequest.kind(), all.items())) : all;
+                };
+        return new ReadResult<>(pagedLists.page(request, selector, after, limit, scan), warnings);
     }
 
     private ReadResult<ResourceList> readAll(

@@ -15,6 +15,7 @@ import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.query.ContinueToken;
 import dev.portolan.api.query.ListPage;
 import dev.portolan.api.query.ListSelector;
+import dev.portolan.api.query.PagedLists;
 import dev.portolan.api.query.ResourceVersionOptions;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.schema.column.PrinterColumn;
@@ -64,6 +65,7 @@ final class ViewReadHandler {
     private final ViewCaches caches;
     private final ViewAccess access;
     private final InstantSource clock;
+    private final PagedLists pagedLists = new PagedLists();
     private final ReadHandler storeReads;
     private final WatchHandler watches;
     private final Map<ServedKind, ServedKind> withClusterColumn =
@@ -121,11 +123,14 @@ final class ViewReadHandler {
         if (exact.isEmpty()) {
             warnings.addAll(syncTemplates(request, view.cache(), consistency(http)));
         }
-        ViewCache.Snapshot snapshot =
-                exact.map(view.cache()::snapshotAt).orElseGet(view.cache()::snapshot);
-        ResourceList objects = select(snapshot, lens(request, view.cache(), visible));
+        Supplier<ResourceList> scan =
+                () ->
+                        select(
+                                exact.map(view.cache()::snapshotAt)
+                                        .orElseGet(view.cache()::snapshot),
+                                lens(request, view.cache(), visible));
         return renderer.renderList(
-                ListPage.select(objects, selector(request), after, limit), warnings);
+                pagedLists.page(http, selector(request), after, limit, scan), warnings);
     }
 
     ApiResponse watch(ResourceRequest request, Supplier<ApiResponse> stored)
