@@ -22,6 +22,7 @@ import dev.portolan.discovery.service.ServiceExporter;
 import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.plugin.DnsTransport;
+import dev.portolan.dns.server.InProcessResponder;
 import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -54,7 +55,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -65,8 +65,9 @@ import java.util.stream.Stream;
  * chosen place, and the ranking of the exporting members behind it.
  *
  * <p>The query passes the real Corefile under the client's address. That address is the caller's
- * choice, so only existing names that the caller may read are looked up. Other names could fall
- * through to {@code forward}, or pass an {@code acl}.
+ * choice, so only existing names that the caller may read are looked up, and only where the
+ * Corefile serves them from the service catalog. Other names could fall through to {@code forward},
+ * or pass an {@code acl}.
  *
  * <p>Addresses map to members by their networks. So only a caller who may list MemberClusters can
  * choose an address, or see the one that stands for a member.
@@ -209,19 +210,34 @@ final class DnsLookupRoute {
     /** Asks the plain DNS listeners in turn, because each may serve different zones. */
     private Message ask(Record question, InetAddress client) {
         byte[] query = Message.newQuery(question).toWire();
+        var source = new InetSocketAddress(client, 0);
+        List<InProcessResponder> responders =
+                dns.addresses().keySet().stream()
+                        .filter(listener -> listener.startsWith("dns://"))
+                        .sorted()
+                        .map(dns::inProcessResponder)
+                        .filter(responder ->
+                                responder.servesFromCatalog(query, source, DnsTransport.TCP))
+                        .toList();
+        if (responders.isEmpty()) {
+            throw failure(
+                    404,
+                    "NotFound",
+                    "no portolan or globalname plugin serves "
+                            + question.getName()
+                            + " to that client over plain DNS; add its zone to this node's"
+                            + " Corefile");
+        }
         List<Message> responses = new ArrayList<>();
         try {
-            for (String listener : new TreeSet<>(dns.addresses().keySet())) {
-                if (listener.startsWith("dns://")
-                        && responses.stream().allMatch(DnsLookupRoute::isRefused)) {
-                    dns.inProcessResponder(listener)
-                            .answer(
-                                    query,
-                                    new InetSocketAddress(client, 0),
-                                    DnsTransport.TCP,
-                                    (buffer, length) ->
-                                            responses.add(
-                                                    new Message(Arrays.copyOf(buffer, length))));
+            for (InProcessResponder responder : responders) {
+                if (responses.stream().allMatch(DnsLookupRoute::isRefused)) {
+                    responder.answer(
+                            query,
+                            source,
+                            DnsTransport.TCP,
+                            (buffer, length) ->
+                                    responses.add(new Message(Arrays.copyOf(buffer, length))));
                 }
             }
         } catch (IOException e) {

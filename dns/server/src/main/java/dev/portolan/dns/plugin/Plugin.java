@@ -1,5 +1,6 @@
 package dev.portolan.dns.plugin;
 
+import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Reply;
 
 /**
@@ -84,6 +85,11 @@ public interface Plugin {
      * root. Called on only one instance per plugin name.
      */
     default void observeDropped(DnsExchange exchange) {}
+
+    /** Returns true if the name is in a zone that this plugin serves from the service catalog. */
+    default boolean servesFromCatalog(DomainName name) {
+        return false;
+    }
 
     /** Returns true if the plugin also answers queries of class CHAOS. */
     default boolean servesChaos() {

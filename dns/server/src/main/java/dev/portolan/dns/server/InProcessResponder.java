@@ -35,6 +35,19 @@ public final class InProcessResponder {
     }
 
     /**
+     * Returns true if the server block for a query serves its name from the service catalog. Sends
+     * no query.
+     */
+    public boolean servesFromCatalog(
+            byte[] packet, InetSocketAddress client, DnsTransport transport) {
+        return responder
+                .prepare(QueryDecoder.decode(packet, packet.length), client, local, transport)
+                .flatMap(QueryResponder.RoutedQuery::route)
+                .filter(route -> route.chain().servesFromCatalog(route.request().query().name()))
+                .isPresent();
+    }
+
+    /**
      * Answers a query with at most one message, or with several for a zone transfer over TCP.
      *
      * @throws IOException if the output fails

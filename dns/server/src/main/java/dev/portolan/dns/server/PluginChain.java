@@ -205,6 +205,10 @@ final class PluginChain {
         return !observers.isEmpty();
     }
 
+    boolean servesFromCatalog(DomainName name) {
+        return plugins.stream().anyMatch(plugin -> plugin.servesFromCatalog(name));
+    }
+
     boolean servesChaos() {
         return servesChaos;
     }

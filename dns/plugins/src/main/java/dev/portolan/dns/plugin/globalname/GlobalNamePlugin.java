@@ -89,6 +89,11 @@ final class GlobalNamePlugin implements Plugin {
     }
 
     @Override
+    public boolean servesFromCatalog(DomainName qname) {
+        return qname.isWithinAny(settings.zones());
+    }
+
+    @Override
     public Reply serve(Request request, QueryHandler next) {
         Query query = request.query();
         Optional<DomainName> zone = query.name().closestZone(settings.zones());

@@ -56,6 +56,11 @@ final class PortolanPlugin implements Plugin {
         return name;
     }
 
+    @Override
+    public boolean servesFromCatalog(DomainName qname) {
+        return qname.isWithinAny(settings.zones());
+    }
+
     /**
      * Returns a constant, so the listener's response cache never invalidates this plugin's
      * responses all at once. Each cacheable response carries its own {@link ResponseValidity}
