@@ -69,7 +69,7 @@ test("a marker narrows the fleet to its members, and a filter finds one", async 
     ...member(999),
     metadata: { name: "edge-999", annotations: { "portolan.dev/coordinates": "north of here" } },
   });
-  await text(page, "1 member not shown");
+  await text(page, "Distance unknown");
 });
 
 test("a decision lists its refusals a page at a time", async () => {

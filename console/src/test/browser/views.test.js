@@ -47,6 +47,52 @@ test("members are on the map, with health, free capacity and latency", async () 
   await screenshot(page, "members");
 });
 
+test("members without coordinates are drawn by their round trips", async () => {
+  const chart = await open(await admin.link());
+  const member = (name, roundTrips = {}, region = "own") => ({
+    metadata: { name, resourceVersion: "1" },
+    spec: { region },
+    status: { latency: Object.entries(roundTrips).map(([to, p50Millis]) => ({ to, p50Millis })) },
+  });
+  const load = async (...items) => {
+    // A watch gets no response, so the list stays as it is.
+    await chart.route(
+      /memberclusters/,
+      (route) =>
+        route.request().url().includes("watch=") ||
+        route.fulfill({ json: { metadata: { resourceVersion: "1" }, items } }),
+    );
+    await chart.reload();
+    await row(chart, "Members", items[0].metadata.name);
+    assert.equal(await chart.locator(".marker").count(), items.length);
+    assert.equal(await chart.locator(".land").count(), 0);
+  };
+  const distance = async (...names) => {
+    const [a, b] = await Promise.all(names.map((name) => chart.getByRole("button", { name }).boundingBox()));
+    return Math.hypot(a.x - b.x, a.y - b.y);
+  };
+  await row(chart, "Members", "gcp-tokyo");
+
+  await load(member("hall-1"), member("hall-2"), member("plant"));
+  await text(chart, "Distance unknown");
+  await screenshot(chart, "unmeasured");
+
+  await load(
+    member("hall-1", { "hall-2": 0.4, plant: 9, depot: 14, cloud: 85, gone: 3 }),
+    member("hall-2", { plant: 9 }),
+    member("plant", { depot: 12 }),
+    member("depot"),
+    member("cloud", {}, "us-east-1"),
+    member("joining"),
+  );
+  await screenshot(chart, "distances");
+  const [near, middle, far] = await Promise.all(["hall-2", "plant", "cloud"].map((to) => distance("hall-1", to)));
+  assert.ok(2 * near < middle && 2 * middle < far, `${near}, ${middle}, ${far}`);
+  await chart.getByRole("button", { name: "Show world map" }).click();
+  await text(chart, "5 members not shown");
+  await chart.close();
+});
+
 test("a click on a member shows what its loss would do", async () => {
   await page.getByRole("button", { name: "aws-frankfurt" }).click();
   await text(page, /[1-9]\d* replicas? would start elsewhere/);

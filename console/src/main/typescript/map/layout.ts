@@ -34,29 +34,44 @@ const WORLD: Coordinates[] = [
 export function fitProjection(places: Coordinates[], { width, height }: Size): GeoProjection {
   const projection = geoNaturalEarth1().scale(1).translate([0, 0]);
   const points = (places.length ? places : WORLD).map((place) => projection(place)!);
-  const extent = (axis: 0 | 1) => {
-    const values = points.map((point) => point[axis]);
-    const [low, high] = [Math.min(...values), Math.max(...values)];
-    return { middle: (low + high) / 2, span: high - low };
-  };
-  const [x, y] = [extent(0), extent(1)];
+  const [x, y] = [extent(points.map(([x]) => x)), extent(points.map(([, y]) => y))];
   const scale = Math.min(MAX_SCALE, Math.max(1, width - 2 * MARGIN) / x.span, Math.max(1, height - MARGIN) / y.span);
   return projection.scale(scale).translate([width / 2 - scale * x.middle, height / 2 - scale * y.middle]);
 }
 
+export function extent(values: number[]) {
+  const [low, high] = [Math.min(...values), Math.max(...values)];
+  return { middle: (low + high) / 2, span: high - low };
+}
+
+/** Returns the positions of the members that have coordinates. */
+export function project(members: Member[], projection: GeoProjection): Map<string, Point> {
+  return new Map(
+    members.flatMap(({ name, coordinates }) => {
+      const point = coordinates && projection(coordinates);
+      return point ? [[name, { x: point[0], y: point[1] }]] : [];
+    }),
+  );
+}
+
 /** Merges members that would overlap, so that the number of markers depends on the map's size and not the fleet's. */
-export function groupMarkers(members: Member[], projection: GeoProjection): Marker[] {
+export function groupMarkers(members: Member[], positions: Map<string, Point>): Marker[] {
   const minDistance = 2 * (members.length > 20 ? GROUP_RADIUS + 2 : MARKER_RADIUS);
   const markers: Marker[] = [];
   for (const member of members) {
-    if (!member.coordinates) continue;
-    const [x, y] = projection(member.coordinates)!;
+    if (!positions.has(member.name)) continue;
+    const { x, y } = positions.get(member.name)!;
     const near = markers.find((marker) => Math.hypot(marker.x - x, marker.y - y) < minDistance);
     if (near) near.members.push(member);
     else markers.push({ x, y, members: [member] });
   }
   for (const marker of markers) marker.members.sort((a, b) => URGENCY[a.health.tone] - URGENCY[b.health.tone]);
   return markers;
+}
+
+/** Returns the straight line between two points, and its middle. */
+export function line(from: Point, to: Point) {
+  return { path: `M${from.x},${from.y}L${to.x},${to.y}`, middle: { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 } };
 }
 
 /** Returns a curve between two points that bends upwards, and its middle. */

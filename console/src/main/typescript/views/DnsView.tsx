@@ -2,7 +2,7 @@ import { paths, url } from "../api/client";
 import { useCollection, useQuery, useSuggestions } from "../api/hooks";
 import type { ApiObject, DnsAnswer, GlobalName, MemberCluster } from "../api/types";
 import { count } from "../format";
-import { type MapLink, WorldMap } from "../map/WorldMap";
+import { type MapLink, MemberMap } from "../map/MemberMap";
 import { toMember } from "../model";
 import { navigate, type Route } from "../route";
 import { LoadState, MemberLink, Note, Section, Status } from "../ui/parts";
@@ -87,7 +87,7 @@ export function DnsView({ namespace, parameters }: Route) {
         </datalist>
       </form>
       {members && (
-        <WorldMap
+        <MemberMap
           members={members}
           links={links}
           selected={answer?.origin}

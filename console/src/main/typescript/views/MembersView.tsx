@@ -4,7 +4,7 @@ import { useCollection } from "../api/hooks";
 import { keyOf } from "../api/informer";
 import type { MemberCluster, Placement } from "../api/types";
 import { bytes, count, matches, millis, number, sum } from "../format";
-import { type MapLink, WorldMap } from "../map/WorldMap";
+import { type MapLink, MemberMap } from "../map/MemberMap";
 import { type Capacity, type Member, placementHealth, toMember, URGENCY } from "../model";
 import { href, navigate, type Route } from "../route";
 import { Bar, Filter, LoadState, Note, Section, Status } from "../ui/parts";
@@ -75,7 +75,7 @@ function Fleet({ members, placements, selected }: { members: Member[]; placement
   return (
     <>
       <Totals members={members} placements={placements} />
-      <WorldMap members={shown} links={latencyLinks(shown, selected)} selected={selected} onPick={pick} />
+      <MemberMap members={shown} links={latencyLinks(shown, selected)} selected={selected} onPick={pick} />
       <div class="toolbar">
         <Filter label="Filter members" value={filter} onChange={setFilter} />
         {group && <button onClick={() => setGroup(undefined)}>Show all members</button>}

@@ -1,17 +1,20 @@
-import { geoGraticule10, geoPath } from "d3-geo";
+import { geoGraticule10, geoPath, type GeoProjection } from "d3-geo";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { feature, mesh } from "topojson-client";
 import type { GeometryCollection, Topology } from "topojson-specification";
 import atlas from "world-atlas/countries-110m.json";
 import { count, millis, sum } from "../format";
 import type { Member } from "../model";
+import { arrange, embed, samplesAmong } from "./distances";
 import {
   fitProjection,
   GROUP_RADIUS,
   groupMarkers,
   LabelSpace,
+  line,
   type Marker,
   MARKER_RADIUS,
+  project,
   route,
   type Size,
 } from "./layout";
@@ -36,23 +39,22 @@ interface Props {
   onPick: (members: Member[]) => void;
 }
 
-/** The members on a world map that zooms to fit them. A marker's ring shows the share of its CPU that is free. */
-export function WorldMap({ members, links, selected, onPick }: Props) {
+/**
+ * The members on a world map that zooms to fit them or, if one has no coordinates, by their measured distances.
+ * A marker's ring shows the share of its CPU that is free.
+ */
+export function MemberMap({ members, links, selected, onPick }: Props) {
   const [container, size] = useSize();
   const places = members.flatMap((member) => (member.coordinates ? [member.coordinates] : []));
   const projection = fitProjection(places, size);
-  const background = useMemo(() => {
-    const path = geoPath(projection).digits(1);
-    return (
-      <g>
-        <path class="graticule" d={path(geoGraticule10())!} />
-        <path class="land" d={path(LAND)!} />
-        <path class="borders" d={path(BORDERS)!} />
-      </g>
-    );
-  }, [projection.scale(), ...projection.translate()]);
+  const [prefersWorld, setPrefersWorld] = useState(false);
+  const isMixed = places.length > 0 && places.length < members.length;
+  const isWorld = isMixed ? prefersWorld : places.length === members.length;
+  const samples = isWorld ? [] : samplesAmong(members);
+  const points = useMemo(() => embed(samples), [samples.join()]);
+  const chart = isWorld ? undefined : arrange(members, points, size);
 
-  const markers = groupMarkers(members, projection);
+  const markers = groupMarkers(members, chart?.positions ?? project(members, projection));
   const markerOf = new Map(markers.flatMap((marker) => marker.members.map((member) => [member.name, marker])));
   const space = new LabelSpace(markers, size);
   const names = markers.map((marker) => {
@@ -69,7 +71,8 @@ export function WorldMap({ members, links, selected, onPick }: Props) {
   });
   const curves = links.flatMap((link) => {
     const [from, to] = [markerOf.get(link.from), markerOf.get(link.to)];
-    return from && to && from !== to ? route(from, to, size).map((curve) => ({ ...link, ...curve })) : [];
+    if (!from || !to || from === to) return [];
+    return (chart ? [line(from, to)] : route(from, to, size)).map((curve) => ({ ...link, ...curve }));
   });
   const latencies = curves.map((link) => {
     const text = link.style !== "faint" && link.millis !== undefined && millis(link.millis);
@@ -86,7 +89,11 @@ export function WorldMap({ members, links, selected, onPick }: Props) {
   return (
     <div class="map" ref={container}>
       <svg {...size} role="group" aria-label="Map of the members">
-        {background}
+        {chart ? (
+          points.size < members.length && <UnmeasuredArea from={chart.divider} {...size} />
+        ) : (
+          <World projection={projection} />
+        )}
         {curves.map((link) => (
           <path class={`link ${link.style}`} d={link.path} />
         ))}
@@ -105,10 +112,39 @@ export function WorldMap({ members, links, selected, onPick }: Props) {
       </svg>
       <p class="legend">
         Ring: free CPU · Line: measured round trip
-        {places.length < members.length &&
+        {points.size > 0 && " · Members with short round trips are drawn close together"}
+        {isWorld &&
+          isMixed &&
           ` · ${count(members.length - places.length, "member")} not shown: set the annotation ${COORDINATES_ANNOTATION} to LATITUDE,LONGITUDE`}
       </p>
+      {isMixed && (
+        <button onClick={() => setPrefersWorld(!prefersWorld)}>{isWorld ? "Show distances" : "Show world map"}</button>
+      )}
     </div>
+  );
+}
+
+function World({ projection }: { projection: GeoProjection }) {
+  return useMemo(() => {
+    const path = geoPath(projection).digits(1);
+    return (
+      <g>
+        <path class="graticule" d={path(geoGraticule10())!} />
+        <path class="land" d={path(LAND)!} />
+        <path class="borders" d={path(BORDERS)!} />
+      </g>
+    );
+  }, [projection.scale(), ...projection.translate()]);
+}
+
+function UnmeasuredArea({ from, width, height }: Size & { from: number }) {
+  return (
+    <g>
+      {from > 0 && <path class="link faint" d={`M${from},0V${height}`} />}
+      <text class="caption" x={(from + width) / 2} y={20}>
+        Distance unknown
+      </text>
+    </g>
   );
 }
 
