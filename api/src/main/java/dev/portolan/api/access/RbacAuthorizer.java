@@ -1,9 +1,10 @@
 package dev.portolan.api.access;
 
-import java.util.function.BooleanSupplier;
-import dev.portolan.api.protocol.AuditAnnotations;
+import com.google.common.collect.MapMaker;
+
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.AuditAnnotations;
 import dev.portolan.api.protocol.FailureStatus;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.access.AccessRequest;
@@ -22,7 +23,10 @@ import dev.portolan.model.resource.StoredObject;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.Collections;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +35,10 @@ import java.util.stream.Stream;
  */
 public final class RbacAuthorizer {
     private static final Logger LOG = LoggerFactory.getLogger(RbacAuthorizer.class);
+
+    /** The versions of bindings that any authorizer has logged as unreadable, by identity. */
+    private static final Set<Document> LOGGED =
+            Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
 
     private final RuleResolver ruleResolver;
 
@@ -56,13 +64,13 @@ public final class RbacAuthorizer {
      */
     public void require(UserIdentity caller, AccessRequest accessRequest) {
         AccessTrail.addRequired(accessRequest);
-requireUnaudited(caller, accessRequest);
-AuditAnnotations.add(AuditAnnotations.DECISION, "allow");
-}
+        requireUnaudited(caller, accessRequest);
+        AuditAnnotations.add(AuditAnnotations.DECISION, "allow");
+    }
 
-/** Checks a permission that precedes the decision on the request itself. */
-void requireUnaudited(UserIdentity caller, AccessRequest accessRequest) {
-if (!allows(caller, accessRequest)) {
+    /** Checks a permission that precedes the decision on the request itself. */
+    void requireUnaudited(UserIdentity caller, AccessRequest accessRequest) {
+        if (!allows(caller, accessRequest)) {
             throw forbidden(caller, accessRequest);
         }
     }
@@ -87,24 +95,33 @@ if (!allows(caller, accessRequest)) {
     /** Returns true if the caller has a permission. */
     public boolean allows(UserIdentity caller, AccessRequest accessRequest) {
         BooleanSupplier isGranted = () -> findGrant(caller, accessRequest).isPresent();
-if (!isGranted.getAsBoolean()) { return false; }
-AccessTrail.addGrant(isGranted);
-return true;
+        if (!isGranted.getAsBoolean()) {
+            return false;
+        }
+        AccessTrail.addGrant(isGranted);
+        return true;
     }
 
     /**
- * Returns the first grant that allows the request. The Secrets of {@code portolan-system} hold the members' credentials, so a ClusterRoleBinding covers them only for a caller who can already run anything in every member.
- */
-public Optional<Grant> findGrant(UserIdentity caller, AccessRequest accessRequest) {
-Stream<Grant> grants = isForSystemSecrets(accessRequest) && findGrant(caller, PlacePermission.IN_SYSTEM_NAMESPACES).isEmpty()
- ? ruleResolver.localGrants(caller, Namespace.SYSTEM) : grants(caller, accessRequest.namespace());
-return grants.filter(grant -> grant.rule().allows(accessRequest)).findFirst();
-}
+     * Returns the first grant that allows the request. The Secrets of {@code portolan-system} hold
+     * the members' credentials, so a ClusterRoleBinding covers them only for a caller who can
+     * already run anything in every member.
+     */
+    public Optional<Grant> findGrant(UserIdentity caller, AccessRequest accessRequest) {
+        Stream<Grant> grants =
+                isForSystemSecrets(accessRequest)
+                                && findGrant(caller, PlacePermission.IN_SYSTEM_NAMESPACES).isEmpty()
+                        ? ruleResolver.localGrants(caller, Namespace.SYSTEM)
+                        : grants(caller, accessRequest.namespace());
+        return grants.filter(grant -> grant.rule().allows(accessRequest)).findFirst();
+    }
 
-private static boolean isForSystemSecrets(AccessRequest request) {
-return request.namespace().equals(Namespace.SYSTEM) && request instanceof AccessRequest.Resource target
- && target.group().isEmpty() && target.resource().equals(ResourceType.SECRETS.plural());
-}
+    private static boolean isForSystemSecrets(AccessRequest request) {
+        return request.namespace().equals(Namespace.SYSTEM)
+                && request instanceof AccessRequest.Resource target
+                && target.group().isEmpty()
+                && target.resource().equals(ResourceType.SECRETS.plural());
+    }
 
     /** Returns the caller's rules in a namespace, or at the cluster scope. */
     public Stream<Grant> grants(UserIdentity caller, Namespace namespace) {
@@ -114,18 +131,22 @@ return request.namespace().equals(Namespace.SYSTEM) && request instanceof Access
     /** Returns the members on which the caller may place the objects of a namespace. */
     public PlacePermission placePermission(UserIdentity caller, Namespace namespace) {
         PlacePermission granted = PlacePermission.of(ruleResolver, caller, namespace);
-AccessTrail.addGrant(() -> PlacePermission.of(ruleResolver, caller, namespace).covers(granted));
-return granted; }
+        AccessTrail.addGrant(
+                () -> PlacePermission.of(ruleResolver, caller, namespace).covers(granted));
+        return granted;
+    }
 
     public RuleResolver ruleResolver() {
         return ruleResolver;
     }
 
     private static void logUnreadable(Document binding, DocumentException problem) {
-        LOG.warn(
-                "event=binding-unreadable name={} reason=\"{}\"",
-                binding.name(),
-                problem.getMessage());
+        if (LOGGED.add(binding)) {
+            LOG.warn(
+                    "event=binding-unreadable name={} reason=\"{}\"",
+                    binding.name(),
+                    problem.getMessage());
+        }
     }
 
     private static ApiException forbidden(UserIdentity caller, AccessRequest accessRequest) {
@@ -134,9 +155,11 @@ return granted; }
             return new ApiException(403, "Forbidden", "forbidden: " + denial);
         }
         if (isForSystemSecrets(object)) {
-denial += "; these Secrets need a RoleBinding in that namespace, or also the verb \"place\" on memberclusters/system";
-}
-String plural = object.resource().split("/", 2)[0];
+            denial +=
+                    "; these Secrets need a RoleBinding in that namespace, or also the verb"
+                        + " \"place\" on memberclusters/system";
+        }
+        String plural = object.resource().split("/", 2)[0];
         String subject =
                 new ResourceType(object.group(), plural)
                         + (object.name().isEmpty() ? "" : " \"" + object.name() + "\"");

@@ -1,9 +1,7 @@
 package dev.portolan.api.access;
 
-import dev.portolan.model.workload.Workload;
-import dev.portolan.model.workload.ServiceRef;
-import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.garbage.OwnerReference;
+import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.access.AccessRequest;
@@ -22,6 +20,8 @@ import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.workload.ReservationAnnotation;
+import dev.portolan.model.workload.ServiceRef;
+import dev.portolan.model.workload.Workload;
 
 import java.util.HashSet;
 import java.util.List;
@@ -100,8 +100,8 @@ public final class WriteAuthorizer {
             checkRelease(write);
             checkReservation(write);
             checkOwners(write);
-checkBlockedOwners(write);
-checkCalls(write);
+            checkBlockedOwners(write);
+            checkCalls(write);
             new QuotaBypassAuthorizer(rbacAuthorizer, objectLister).check(write);
         }
         if (EscalationCheck.appliesTo(write)) {
@@ -118,6 +118,11 @@ checkCalls(write);
         return PolicyAuthorizer.isPolicy(write.type())
                 ? policyAuthorizer.authorize(write, warnings)
                 : write.object();
+    }
+
+    /** Returns true if the caller has a permission. */
+    public boolean allows(UserIdentity caller, AccessRequest access) {
+        return rbacAuthorizer.allows(caller, access);
     }
 
     /**
@@ -387,35 +392,64 @@ checkCalls(write);
     }
 
     /**
- * Requires a right on each cluster-scoped owner whose foreground deletion the object can newly block. Other owners are in the caller's own namespace.
- */
-private void checkBlockedOwners(ObjectWrite write) {
-for (OwnerReference owner : write.added(OwnerReference::allOf)) {
-if (!owner.blockOwnerDeletion()) { continue; }
-ResourceType type = policyAuthorizer.typeOf(owner.apiVersion(), owner.kind());
-if (isClusterScoped(type) && !rbacAuthorizer.allows(write.caller(), AccessRequest.Resource.of("update", ResourceKey.of(type, owner.name())))) {
-require(write, "update", ResourceKey.of(new ResourceType(type.group(), type.plural() + "/finalizers"), owner.name()),
- "blockOwnerDeletion can hold up the deletion of " + owner);
-}
-}
-}
+     * Requires a right on each cluster-scoped owner whose foreground deletion the object can newly
+     * block. Other owners are in the caller's own namespace.
+     */
+    private void checkBlockedOwners(ObjectWrite write) {
+        for (OwnerReference owner : write.added(OwnerReference::allOf)) {
+            if (!owner.blockOwnerDeletion()) {
+                continue;
+            }
+            ResourceType type = policyAuthorizer.typeOf(owner.apiVersion(), owner.kind());
+            if (isClusterScoped(type)
+                    && !rbacAuthorizer.allows(
+                            write.caller(),
+                            AccessRequest.Resource.of(
+                                    "update", ResourceKey.of(type, owner.name())))) {
+                require(
+                        write,
+                        "update",
+                        ResourceKey.of(
+                                new ResourceType(type.group(), type.plural() + "/finalizers"),
+                                owner.name()),
+                        "blockOwnerDeletion can hold up the deletion of " + owner);
+            }
+        }
+    }
 
-private boolean isClusterScoped(ResourceType type) {
-return KindRegistry.federation().byType(type).map(kind -> !kind.namespaced())
- .or(() -> objectLister.find(ResourceType.CUSTOM_RESOURCE_DEFINITIONS, Namespace.NONE, type.toString())
-   .map(definition -> definition.text("spec", "scope").equals("Cluster"))).orElse(false);
-}
+    private boolean isClusterScoped(ResourceType type) {
+        return KindRegistry.federation()
+                .byType(type)
+                .map(kind -> !kind.namespaced())
+                .or(() ->
+                        objectLister
+                                .find(
+                                        ResourceType.CUSTOM_RESOURCE_DEFINITIONS,
+                                        Namespace.NONE,
+                                        type.toString())
+                                .map(definition ->
+                                        definition.text("spec", "scope").equals("Cluster")))
+                .orElse(false);
+    }
 
-/**
- * Requires permission to list Placements in every other namespace of a newly called service. The scores reveal where that service runs, and draw it towards the caller.
- */
-private void checkCalls(ObjectWrite write) {
-write.added(ServiceRef::calledBy).stream().map(ServiceRef::namespace)
- .filter(namespace -> !namespace.equals(write.key().namespace())).distinct()
- .forEach(other -> require(write, "list", new ResourceKey(ResourceType.PLACEMENTS, other, ""), Workload.CALLS_ANNOTATION + " names the namespace " + other));
-}
+    /**
+     * Requires permission to list Placements in every other namespace of a newly called service.
+     * The scores reveal where that service runs, and draw it towards the caller.
+     */
+    private void checkCalls(ObjectWrite write) {
+        write.added(ServiceRef::calledBy).stream()
+                .map(ServiceRef::namespace)
+                .filter(namespace -> !namespace.equals(write.key().namespace()))
+                .distinct()
+                .forEach(other ->
+                        require(
+                                write,
+                                "list",
+                                new ResourceKey(ResourceType.PLACEMENTS, other, ""),
+                                Workload.CALLS_ANNOTATION + " names the namespace " + other));
+    }
 
-private void require(ObjectWrite write, String verb, ResourceKey object, String reason) {
+    private void require(ObjectWrite write, String verb, ResourceKey object, String reason) {
         rbacAuthorizer.require(
                 write.caller(), AccessRequest.Resource.of(verb, object), write.key(), reason);
     }

@@ -1,6 +1,7 @@
 package dev.portolan.api.admission;
 
 import dev.portolan.api.validation.AdmissionCheck;
+import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.policy.PlacementPolicy;
@@ -93,11 +94,19 @@ final class PolicyTargetWarnings implements AdmissionCheck {
         return Review.allowedWithWarnings(warnings);
     }
 
+    /** Also returns true if the caller may not know. */
     private boolean matchesAnyObject(ResourceSelector selector, Input input) {
         return typeResolver
                 .apply(selector.apiVersion(), selector.kind())
-                .map(type -> input.inNamespace(type).stream().anyMatch(selector::matches))
+                .map(type ->
+                        !mayList(type, input)
+                                || input.inNamespace(type).stream().anyMatch(selector::matches))
                 .orElse(false);
+    }
+
+    private static boolean mayList(ResourceType type, Input input) {
+        return input.callerMay()
+                .test(AccessRequest.Resource.of("list", type, input.object().namespace()));
     }
 
     private static Set<ClusterName> unknownClusters(Stream<ClusterName> named, Input input) {

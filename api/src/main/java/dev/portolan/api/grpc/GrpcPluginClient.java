@@ -1,5 +1,8 @@
 package dev.portolan.api.grpc;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+
 import dev.portolan.api.plugin.v1.Candidate;
 import dev.portolan.api.plugin.v1.JudgeRequest;
 import dev.portolan.api.plugin.v1.JudgeResponse;
@@ -24,10 +27,10 @@ import io.vertx.grpc.client.GrpcClientResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -35,8 +38,8 @@ import java.util.concurrent.TimeoutException;
 /**
  * The gRPC client for external placement plugins. A plugin's {@code Judge} method receives a
  * workload and the candidate clusters, and scores or rejects each cluster for the scheduler. Keeps
- * one connection per plugin. A timeout or error is logged and returned as a response without
- * cluster results.
+ * one connection per plugin that is in use. A timeout or error is logged and returned as a response
+ * without cluster results.
  */
 public final class GrpcPluginClient implements PlacementPluginClient, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcPluginClient.class);
@@ -48,8 +51,25 @@ public final class GrpcPluginClient implements PlacementPluginClient, AutoClosea
      */
     private static final int MAX_CLUSTER_RESULTS = 2_000;
 
+    /** Far longer than any call, so that none is cut off. */
+    private static final Duration MAX_IDLE = Duration.ofMinutes(5);
+
     private final Vertx vertx = Vertx.vertx();
-    private final Map<PlacementPlugin.Spec, GrpcClient> clients = new ConcurrentHashMap<>();
+    private final Cache<PlacementPlugin.Spec, GrpcClient> clients;
+
+    public GrpcPluginClient() {
+        this(MAX_IDLE);
+    }
+
+    GrpcPluginClient(Duration maxIdle) {
+        clients =
+                CacheBuilder.newBuilder()
+                        .expireAfterAccess(maxIdle)
+                        .<PlacementPlugin.Spec, GrpcClient>removalListener(
+                                evicted -> Objects.requireNonNull(evicted.getValue()).close())
+                        .build();
+        vertx.setPeriodic(maxIdle.toMillis(), _ -> clients.cleanUp());
+    }
 
     @Override
     public PluginResponse call(
@@ -92,7 +112,8 @@ public final class GrpcPluginClient implements PlacementPluginClient, AutoClosea
             PlacementPlugin plugin, JudgeRequest request) {
         HostPort address = HostPort.parse(plugin.spec().address());
         SocketAddress server = SocketAddress.inetSocketAddress(address.port(), address.host());
-        return clients.computeIfAbsent(plugin.spec(), this::newClient)
+        return clients.asMap()
+                .computeIfAbsent(plugin.spec(), this::newClient)
                 .request(server, PlacementPluginGrpcClient.Judge)
                 .compose(call -> {
                     // Cancel calls that the plugin never answers, or they would stay open.

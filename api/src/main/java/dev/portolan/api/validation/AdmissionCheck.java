@@ -2,12 +2,14 @@ package dev.portolan.api.validation;
 
 import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.schema.ServedKind;
+import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -25,12 +27,23 @@ public interface AdmissionCheck {
      * @param object the object to be stored
      * @param oldObject the currently stored object; empty for a create
      * @param objectLister read access to other stored objects
+     * @param callerMay tests a permission of the caller, before a warning reveals other objects
      */
     record Input(
             ServedKind kind,
             Document object,
             Optional<Document> oldObject,
-            ObjectLister objectLister) {
+            ObjectLister objectLister,
+            Predicate<AccessRequest> callerMay) {
+        /** Creates the input for an administrator's write. */
+        public Input(
+                ServedKind kind,
+                Document object,
+                Optional<Document> oldObject,
+                ObjectLister objectLister) {
+            this(kind, object, oldObject, objectLister, _ -> true);
+        }
+
         public boolean hasType(ResourceType type) {
             return kind.type().equals(type);
         }

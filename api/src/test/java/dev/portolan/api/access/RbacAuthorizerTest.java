@@ -3,6 +3,10 @@ package dev.portolan.api.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+
 import dev.portolan.api.InstrumentedStore;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.security.UserIdentity;
@@ -20,6 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 import java.util.List;
 import java.util.Map;
@@ -140,6 +145,29 @@ final class RbacAuthorizerTest {
                                 .findGrant(ALICE, new AccessRequest.NonResource("get", path))
                                 .isPresent())
                 .isEqualTo(allowed);
+    }
+
+    @Test
+    void logsAnUnreadableBindingOnce() {
+        store.write(
+                Write.create(
+                        ResourceKey.of(ResourceType.CLUSTER_ROLE_BINDINGS, "roleless"),
+                        role("Binding", "roleless", "\"subjects\": []")));
+        var logger = (Logger) LoggerFactory.getLogger(RbacAuthorizer.class);
+        var log = new ListAppender<ILoggingEvent>();
+        log.start();
+        logger.addAppender(log);
+        try {
+            for (int i = 0; i < 3; i++) {
+                assertThat(rbacAuthorizer.allows(ALICE, AccessRequest.Resource.EVERYTHING))
+                        .isFalse();
+            }
+        } finally {
+            logger.detachAppender(log);
+        }
+        assertThat(log.list)
+                .filteredOn(event -> event.getFormattedMessage().contains("roleless"))
+                .hasSize(1);
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.portolan.api.grpc;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.portolan.api.plugin.v1.JudgeResponse;
 import dev.portolan.api.plugin.v1.Judgement;
@@ -24,6 +25,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -37,6 +39,7 @@ final class GrpcPluginClientIT {
 
     private final Vertx vertx = Vertx.vertx();
     private final GrpcPluginClient pluginClient = new GrpcPluginClient();
+    private final CountDownLatch disconnected = new CountDownLatch(1);
     private HttpServer server;
 
     @BeforeEach
@@ -67,6 +70,8 @@ final class GrpcPluginClientIT {
                         }));
         server =
                 vertx.createHttpServer()
+                        .connectionHandler(connection ->
+                                connection.closeHandler(_ -> disconnected.countDown()))
                         .requestHandler(service)
                         .listen(0, "127.0.0.1")
                         .toCompletionStage()
@@ -96,6 +101,24 @@ final class GrpcPluginClientIT {
 
         assertThat(response.clusters()).isEmpty();
         assertThat(response.fault()).contains("2001 entries");
+    }
+
+    @Test
+    void closesTheConnectionToAPluginThatIsNoLongerCalled() throws InterruptedException {
+        var spec =
+                new PlacementPlugin.Spec(
+                        "127.0.0.1:" + server.actualPort(),
+                        Optional.empty(),
+                        Duration.ofSeconds(10));
+        try (var client = new GrpcPluginClient(Duration.ofMillis(500))) {
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() ->
+                            client.call(new PlacementPlugin("taste", spec), WEB, List.of(), NOW)
+                                    .fault()
+                                    .isEmpty());
+
+            assertThat(disconnected.await(20, TimeUnit.SECONDS)).isTrue();
+        }
     }
 
     @Test

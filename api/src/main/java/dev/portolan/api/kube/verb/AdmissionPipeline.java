@@ -115,7 +115,13 @@ final class AdmissionPipeline {
 
         List<String> warnings = new ArrayList<>(earlierWarnings);
         warnings.addAll(valid.warnings());
-        var written = new AdmissionCheck.Input(kind, document, old, objectLister);
+        var written =
+                new AdmissionCheck.Input(
+                        kind,
+                        document,
+                        old,
+                        objectLister,
+                        access -> authorizer.allows(resourceRequest.caller(), access));
         Optional<AdmissionCheck.Input> converted = inStorageVersion(written);
         for (AdmissionCheck admission : admissionChecks) {
             AdmissionCheck.Review review = admission.review(converted.orElse(written));
@@ -154,7 +160,8 @@ final class AdmissionPipeline {
                         kinds.byKind(stored.apiVersion(), kind.kind()).orElse(kind),
                         stored,
                         written.oldObject().map(old -> VersionConversion.stored(kind, old)),
-                        objectLister));
+                        objectLister,
+                        written.callerMay()));
     }
 
     /**

@@ -75,12 +75,18 @@ public final class ReadHandler {
         ListSelector selector = ListSelector.of(request, resourceRequest.requestedKind());
         Optional<ContinueToken> after = request.parameter("continue").map(ContinueToken::parse);
         int limit = ListPage.parseLimit(request);
-List<String> warnings = new ArrayList<>();
+        List<String> warnings = new ArrayList<>();
         Supplier<ResourceList> scan =
                 () -> {
                     ReadResult<ResourceList> collection = readAll(resourceRequest, after);
                     warnings.addAll(collection.warnings());
-                    ResourceList all = collection.value(); return selector.fields().dependsOnVersion() ? new ResourceList(all.revision(), VersionConversion.throughWebhook(resourceRequest.kind(), all.items())) : all;
+                    ResourceList all = collection.value();
+                    return selector.fields().dependsOnVersion()
+                            ? new ResourceList(
+                                    all.revision(),
+                                    VersionConversion.throughWebhook(
+                                            resourceRequest.kind(), all.items()))
+                            : all;
                 };
         return new ReadResult<>(pagedLists.page(request, selector, after, limit, scan), warnings);
     }
