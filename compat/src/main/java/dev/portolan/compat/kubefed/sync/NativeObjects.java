@@ -130,10 +130,7 @@ final class NativeObjects {
                     found.forEach(warning -> warnings.add(copy.field() + ": " + warning));
                 }
             } catch (ApiException e) {
-                // The name is checked last.
-                if (!e.status().reason().equals("AlreadyExists")) {
-                    throw Refusals.at(copy.field(), owner, e);
-                }
+                throw Refusals.at(copy.field(), owner, e);
             }
         }
     }

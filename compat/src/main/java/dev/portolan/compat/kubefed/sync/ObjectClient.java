@@ -36,13 +36,24 @@ public record ObjectClient(Transport transport, boolean isDryRun) {
         return new ObjectClient(transport, true);
     }
 
+    /**
+     * Creates an object. A dry run passes if only the name is taken, which is checked last: the
+     * controller may have created the object meanwhile.
+     */
     List<String> create(UserIdentity user, ServedKind kind, Document object) {
-        return send(
-                user,
-                "POST",
-                kind,
-                new ResourceKey(kind.type(), object.namespace(), ""),
-                object.node());
+        try {
+            return send(
+                    user,
+                    "POST",
+                    kind,
+                    new ResourceKey(kind.type(), object.namespace(), ""),
+                    object.node());
+        } catch (ApiException e) {
+            if (isDryRun && e.status().reason().equals("AlreadyExists")) {
+                return List.of();
+            }
+            throw e;
+        }
     }
 
     /** Sends a merge patch that applies only to the given revision. Modifies {@code patch}. */
