@@ -47,10 +47,6 @@ public final class MemberDemands {
         }
         request.current()
                 .map(Placement::spec)
-                .filter(current ->
-                        !overridden.isEmpty()
-                                || current.clusters().stream()
-                                        .anyMatch(share -> share.request().isPresent()))
                 .ifPresent(current ->
                         request.quotas().forEach(limit -> keepWithin(limit, fleet, current)));
         countsDiffer =
@@ -74,7 +70,10 @@ public final class MemberDemands {
                                         failure)));
     }
 
-    /** Overrides can start or cease to apply without a write that admission could refuse. */
+    /**
+     * Admission cannot refuse all growth: overrides start or cease to apply without a write, and
+     * simultaneous edits each fit alone.
+     */
     private void keepWithin(QuotaLimit limit, FleetIndex fleet, Placement.Spec current) {
         String resource = limit.hard().resource();
         List<ClusterReplicas> shares =

@@ -413,6 +413,21 @@ final class OverriddenDemandTest {
         assertThat(web().spec().reservedOn(LON).display("cpu")).isEqualTo("6");
     }
 
+    /** Each edit alone fits, so admission passes both if they arrive together. */
+    @Test
+    void simultaneousEditsDoNotGrowBeyondAQuotaTogether() {
+        harness.apply(quota("6"))
+                .with(evenly().onClusters("lon"))
+                .apply(deployment("api", 2, "1"), deployment("web", 2, "1"));
+
+        harness.apply(deployment("api", 2, "2"), deployment("web", 2, "2"));
+
+        assertThat(web().spec().reservedOn(LON).display("cpu")).isEqualTo("2");
+        assertThat(web().status().reason()).contains("quota team of namespace shop allows 6 cpu");
+        harness.apply(quota("8"));
+        assertThat(web().spec().reservedOn(LON).display("cpu")).isEqualTo("4");
+    }
+
     @Test
     void replicasThatTheTemplateEnlargesBeyondTheirMemberMove() {
         harness.with(aCluster("fra").withCores(32)).with(evenly()).apply(deployment("web", 8, "1"));
