@@ -159,7 +159,7 @@ class DisruptionBudgetTest {
         deploy("Divide", 2, amount);
         var random = new Random(1);
         int evictions = 0;
-        for (int step = 0; step < 600; step++) {
+        for (int step = 0; step < 1000; step++) {
             ClusterName member = ALL.get(random.nextInt(3));
             switch (random.nextInt(12)) {
                 case 0 -> {
