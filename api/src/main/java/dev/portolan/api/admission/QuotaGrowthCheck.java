@@ -15,6 +15,7 @@ import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.PodRequest;
+import dev.portolan.model.workload.PodTemplatePaths;
 import dev.portolan.model.workload.ResourceInterpreter;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.model.workload.WorkloadInterpreter;
@@ -30,7 +31,6 @@ import java.util.function.Function;
  * to enforce a quota, so this case must be caught at admission.
  */
 final class QuotaGrowthCheck implements AdmissionCheck {
-    private static final String CONTAINERS_FIELD = "spec.template.spec.containers";
 
     @Override
     public Review review(Input input) {
@@ -63,7 +63,11 @@ final class QuotaGrowthCheck implements AdmissionCheck {
                                             object, custom.podTemplate(object).path("spec")));
         }
         return podsChanged
-                ? review(input, quotas, CONTAINERS_FIELD, object -> PodRequest.of(podSpec(object)))
+                ? review(
+                        input,
+                        quotas,
+                        containersField(input.object()),
+                        object -> PodRequest.of(podSpec(object)))
                 : Review.ALLOWED;
     }
 
@@ -101,7 +105,13 @@ final class QuotaGrowthCheck implements AdmissionCheck {
     }
 
     private static JsonNode podSpec(Document workload) {
-        return workload.at("spec", "template", "spec");
+        return PodTemplatePaths.templateOf(workload).path("spec");
+    }
+
+    private static String containersField(Document workload) {
+        return (PodTemplatePaths.of(workload).orElseThrow() + "/spec/containers")
+                .substring(1)
+                .replace('/', '.');
     }
 
     private static boolean mayBeCustom(Input input) {

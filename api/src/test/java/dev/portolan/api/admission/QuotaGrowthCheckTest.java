@@ -8,12 +8,14 @@ import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Tests that admission denies a larger pod request if the running replicas would then exceed the
@@ -33,9 +35,9 @@ class QuotaGrowthCheckTest {
                 // old CPU request | new CPU request | new replica count | expected error
                 "1 | 2    | 3 | ''",
                 "1 | 2100m | 3 | quota team of namespace shop allows 8 cpu, of which other"
-                    + " workloads use 2, but 3 replicas ask for 6300m",
+                        + " workloads use 2, but 3 replicas ask for 6300m",
                 "x | 3    | 3 | quota team of namespace shop allows 8 cpu, of which other workloads"
-                    + " use 2, but 3 replicas ask for 9",
+                        + " use 2, but 3 replicas ask for 9",
                 "x | 2    | 3 | ''",
                 "1 | 1    | 9 | ''",
                 "1 | 500m | 9 | ''"
@@ -66,6 +68,39 @@ class QuotaGrowthCheckTest {
                         expectedError.isEmpty()
                                 ? List.of()
                                 : List.of("Forbidden: " + expectedError));
+    }
+
+    @Test
+    void deniesLargerRequestsOfACronJob() {
+        var stored =
+                Map.of(
+                        ResourceType.PLACEMENT_QUOTAS,
+                        Document.parse("{\"spec\": {\"hard\": {\"cpu\": \"8\"}}}"),
+                        ResourceType.PLACEMENTS,
+                        placement("web", 1)
+                                .edit(root ->
+                                        root.withObject("/spec/workload").put("kind", "CronJob")));
+        var input =
+                new AdmissionCheck.Input(
+                        KINDS.byType(ResourceType.CRON_JOBS).orElseThrow(),
+                        cronJob("9"),
+                        Optional.of(cronJob("1")),
+                        (type, _) -> Stream.ofNullable(stored.get(type)).toList());
+
+        assertThat(new QuotaGrowthCheck().review(input).causes())
+                .extracting(StatusCause::field)
+                .containsExactly("spec.jobTemplate.spec.template.spec.containers");
+    }
+
+    private static Document cronJob(String cpu) {
+        return deployment(cpu, 1)
+                .edit(root -> {
+                    var job = root.remove("spec");
+                    root.put("apiVersion", "batch/v1")
+                            .put("kind", "CronJob")
+                            .withObject("/spec/jobTemplate")
+                            .set("spec", job);
+                });
     }
 
     private static Document deployment(String cpu, int replicas) {
