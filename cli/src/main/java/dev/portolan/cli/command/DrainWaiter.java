@@ -5,8 +5,10 @@ import dev.portolan.cli.client.ControlClient;
 import dev.portolan.cli.client.GrpcCaller;
 import dev.portolan.cli.report.DecisionDetails;
 import dev.portolan.cli.report.ExplainReport;
+import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 
@@ -136,6 +138,11 @@ final class DrainWaiter {
     }
 
     private String waitingReason(Placement placement) {
+        if (placement.isTrue(Placement.SUSPENDED)) {
+            return Condition.find(placement.status().conditions(), Placement.SUSPENDED)
+                    .orElseThrow()
+                    .message();
+        }
         return isAssigned(placement)
                 ? placement.status().reason()
                 : "assigned elsewhere, but " + cluster + " has not reported that its pods are gone";
@@ -159,10 +166,16 @@ final class DrainWaiter {
     }
 
     /**
-     * Returns the reason why another cluster was rejected. Cluster affinity is the least
-     * informative reason, so any other is preferred.
+     * Returns the toleration, or else the reason why another cluster was rejected. Cluster affinity
+     * is the least informative reason, so any other is preferred.
      */
-    private static String blockingReason(DecisionDetails decision) {
+    private String blockingReason(DecisionDetails decision) {
+        // Only a cluster that may keep its replicas has scores.
+        if (decision.verdicts().stream()
+                .anyMatch(verdict ->
+                        verdict.cluster().value().equals(cluster) && !verdict.scores().isEmpty())) {
+            return "its policy tolerates the taint " + Taint.DRAINED;
+        }
         return decision.verdicts().stream()
                 .filter(verdict -> !verdict.refusedBy().isEmpty())
                 .sorted(Comparator.comparing(verdict -> verdict.refusedBy().equals("affinity")))

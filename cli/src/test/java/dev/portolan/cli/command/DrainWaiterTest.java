@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.cli.report.DecisionDetails;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Revision;
 
@@ -26,6 +27,7 @@ class DrainWaiterTest implements DrainWaiter.Source {
 
     private List<Placement> placements = Collections.nCopies(100, WEB);
     private int expensiveRequests;
+    private DecisionDetails decision = new DecisionDetails(Revision.ZERO, List.of(), List.of());
 
     @Test
     void aMinuteOfWaitingCostsLittleAndItsEndIsSeenAtOnce() throws InterruptedException {
@@ -38,6 +40,20 @@ class DrainWaiterTest implements DrainWaiter.Source {
 
         placements = List.of();
         assertThat(waiter.poll(this, out)).contains("fra is empty");
+    }
+
+    @Test
+    void namesATolerationAsTheReasonToStay() throws InterruptedException {
+        var score = new PlacementVerdict.Score("stability", 100, 1, "");
+        var verdict =
+                new PlacementVerdict(WEB.members().getFirst(), 1, 1, 100, List.of(score), "", "");
+        decision = new DecisionDetails(Revision.ZERO, WEB.spec().clusters(), List.of(verdict));
+        var waiter = new DrainWaiter("fra", 600);
+        var out = new PrintWriter(new StringWriter());
+
+        assertThat(waiter.poll(this, out)).isEmpty();
+        assertThat(waiter.poll(this, out).orElseThrow())
+                .contains("tolerates the taint portolan.dev/drained");
     }
 
     @Override
@@ -54,6 +70,6 @@ class DrainWaiterTest implements DrainWaiter.Source {
     @Override
     public DecisionDetails dryRun(Placement placement) {
         expensiveRequests++;
-        return new DecisionDetails(Revision.ZERO, List.of(), List.of());
+        return decision;
     }
 }
