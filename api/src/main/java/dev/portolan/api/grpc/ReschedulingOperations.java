@@ -14,6 +14,7 @@ import dev.portolan.model.rebalance.RebalanceBudget;
 import dev.portolan.model.rebalance.RebalancePreview;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
@@ -54,13 +55,14 @@ final class ReschedulingOperations {
                     RpcException.Reason.NOT_FOUND,
                     "there is no member "
                             + cluster
-                            + "; there are "
-                            + store
-                                    .list(key.type(), Namespace.NONE, ReadConsistency.LOCAL)
-                                    .items()
-                                    .stream()
-                                    .map(member -> member.key().name())
-                                    .toList());
+                            + "; the federation has "
+                            + MessageText.list(
+                                    store
+                                            .list(key.type(), Namespace.NONE, ReadConsistency.LOCAL)
+                                            .items()
+                                            .stream()
+                                            .map(member -> member.key().name())
+                                            .toList()));
         }
         ObjectNode object = newObject(MemberCluster.KIND, cluster.value());
         if (!undo) {

@@ -5,6 +5,7 @@ import dev.portolan.model.cluster.AgentStatus;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceType;
 
 import java.util.ArrayList;
@@ -87,7 +88,8 @@ record MemberStatusChecks(MemberCluster member, List<MemberCluster> allMembers) 
                         "traffic", "its services are reachable through a pod network or a gateway")
                 : DoctorFinding.warning(
                         "traffic",
-                        "it has no gateway, and shares no pod network with " + outsidePodNetwork,
+                        "it has no gateway, and shares no pod network with "
+                                + MessageText.list(outsidePodNetwork),
                         DoctorFinding.rejoinAdvice(member.name())
                                 + " with --pod-network or --gateway; see docs/guides/services.md");
     }

@@ -47,7 +47,7 @@ class MemberDoctorTest {
                 .map(DoctorFinding::message)
                 .containsExactly(
                         "the member does not serve ServiceImport",
-                        "it has no gateway, and shares no pod network with [lon]",
+                        "it has no gateway, and shares no pod network with lon",
                         "no answer",
                         "lon (10.0.0.2 port 30001) does not answer");
     }

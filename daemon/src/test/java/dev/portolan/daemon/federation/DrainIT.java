@@ -7,6 +7,7 @@ import dev.portolan.daemon.Portolan;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.simulator.SimulatedFleetSpec;
 
@@ -64,7 +65,9 @@ class DrainIT {
                             "deployment/web",
                             "names only " + drained);
             assertThat(run(federation, 1, "drain", "nowhere"))
-                    .contains("there is no member nowhere; there are " + members);
+                    .contains(
+                            "there is no member nowhere; the federation has "
+                                    + MessageText.list(members));
         }
     }
 

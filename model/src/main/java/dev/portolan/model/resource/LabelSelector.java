@@ -46,6 +46,15 @@ public record LabelSelector(Map<String, String> matchLabels, List<Requirement> m
                 case DoesNotExist -> value == null;
             };
         }
+
+        private String display() {
+            return switch (operator) {
+                case In -> key + " in (" + String.join(", ", values) + ")";
+                case NotIn -> key + " not in (" + String.join(", ", values) + ")";
+                case Exists -> "any " + key;
+                case DoesNotExist -> "no " + key;
+            };
+        }
     }
 
     public enum Operator {
@@ -62,7 +71,7 @@ public record LabelSelector(Map<String, String> matchLabels, List<Requirement> m
     }
 
     /**
-     * Returns the selector for messages, such as {@code app=db, tier In [web, api]}; empty if it
+     * Returns the selector for messages, such as {@code app=db, tier in (web, api)}; empty if it
      * matches everything.
      */
     public String display() {
@@ -70,15 +79,7 @@ public record LabelSelector(Map<String, String> matchLabels, List<Requirement> m
                 matchLabels.entrySet().stream()
                         .map(entry -> entry.getKey() + "=" + entry.getValue())
                         .sorted();
-        Stream<String> expressions =
-                matchExpressions.stream()
-                        .map(requirement ->
-                                requirement.key()
-                                        + " "
-                                        + requirement.operator()
-                                        + (requirement.values().isEmpty()
-                                                ? ""
-                                                : " " + requirement.values()));
+        Stream<String> expressions = matchExpressions.stream().map(Requirement::display);
         return Stream.concat(equalities, expressions).collect(Collectors.joining(", "));
     }
 }

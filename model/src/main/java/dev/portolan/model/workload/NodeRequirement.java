@@ -61,8 +61,14 @@ public record NodeRequirement(
     }
 
     String display() {
-        return operator == Operator.In && values.size() == 1
-                ? key + "=" + values.getFirst()
-                : key + " " + operator + (values.isEmpty() ? "" : " " + values);
+        String listed = String.join(", ", values);
+        return switch (operator) {
+            case In -> values.size() == 1 ? key + "=" + listed : key + " in (" + listed + ")";
+            case NotIn -> key + " not in (" + listed + ")";
+            case Exists -> "any " + key;
+            case DoesNotExist -> "no " + key;
+            case Gt -> key + " > " + listed;
+            case Lt -> key + " < " + listed;
+        };
     }
 }

@@ -6,6 +6,7 @@ import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.quantity.Millicores;
 import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.MessageText;
 
 /** Reads the resource lists of cached pods and nodes. Pure. */
 final class PodRequests {
@@ -43,7 +44,8 @@ final class PodRequests {
                         || amounts.extended().values().stream().anyMatch(amount -> amount < 0);
         if (negative) {
             throw new IllegalArgumentException(
-                    "resource quantities must not be negative: " + amounts.toResourceList());
+                    "resource quantities must not be negative: "
+                            + MessageText.pairs(amounts.toResourceList()));
         }
         return amounts;
     }

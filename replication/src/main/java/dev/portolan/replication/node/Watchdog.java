@@ -224,7 +224,7 @@ public final class Watchdog {
         Process process = builder.start();
         try {
             if (!process.waitFor(COMMAND_TIMEOUT)) {
-                throw new IOException(builder.command() + " did not end");
+                throw new IOException(String.join(" ", builder.command()) + " did not end");
             }
             if (process.exitValue() != 0) {
                 throw new IOException(
@@ -232,7 +232,8 @@ public final class Watchdog {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while running " + builder.command());
+            throw new InterruptedIOException(
+                    "interrupted while running " + String.join(" ", builder.command()));
         } finally {
             process.destroyForcibly();
         }

@@ -12,6 +12,7 @@ import dev.portolan.model.placement.StoreState;
 import dev.portolan.model.placement.WhatIf;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -252,7 +253,10 @@ public final class SimulatedWhatIf implements WhatIf {
             var members = state.list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE);
             List<String> names = members.stream().map(object -> object.key().name()).toList();
             throw new IllegalArgumentException(
-                    "there is no member " + cluster + "; there are " + names);
+                    "there is no member "
+                            + cluster
+                            + "; the federation has "
+                            + MessageText.list(names));
         }
         return member.get();
     }

@@ -182,7 +182,7 @@ final class SimulatedWhatIfTest {
     void rejectsUnknownObjectsAndDuplicateMembers() {
         assertThatThrownBy(() -> changesFor(new ClusterDrained(new ClusterName("ams"))))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("there is no member ams; there are [fra, lon]");
+                .hasMessage("there is no member ams; the federation has fra and lon");
         assertThatThrownBy(() ->
                         changesFor(
                                 new WorkloadScaled(
