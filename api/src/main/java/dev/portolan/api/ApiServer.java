@@ -2,7 +2,6 @@ package dev.portolan.api;
 
 import dev.portolan.api.admission.dynamic.DynamicAdmission;
 import dev.portolan.api.admission.match.AdmissionObserver;
-import dev.portolan.api.audit.AuditLog;
 import dev.portolan.api.audit.RequestAudit;
 import dev.portolan.api.crd.CrdReconciler;
 import dev.portolan.api.flow.ClientConnection;
@@ -13,6 +12,7 @@ import dev.portolan.api.kube.http.SpdyUpgrades;
 import dev.portolan.api.kube.review.TokenHandler;
 import dev.portolan.api.kube.verb.VerbDispatcher;
 import dev.portolan.api.kube.watch.WatchHandler;
+import dev.portolan.api.listener.EndpointSecurity;
 import dev.portolan.api.listener.HttpsListener;
 import dev.portolan.api.schema.KindCatalog;
 import dev.portolan.api.security.AuthenticationResult;
@@ -125,7 +125,7 @@ public final class ApiServer implements AutoCloseable {
                         options.routes(),
                         options.interceptor(),
                         options.controllerFailure());
-        AuditLog audit = options.endpoint().security().audit();
+        EndpointSecurity security = options.endpoint().security();
         ApiHttpHandler httpHandler =
                 new ApiHttpHandler(vertx, options.name(), api::handle, options.endpoint());
         HttpsListener listener =
@@ -134,7 +134,7 @@ public final class ApiServer implements AutoCloseable {
                         options.endpoint(),
                         ApiServer::configureHttp,
                         SpdyUpgrades::install,
-                        request -> route(request, mounts, httpHandler, audit),
+                        request -> route(request, mounts, httpHandler, security),
                         httpHandler::close);
         LOG.info("event=api-started cluster={} url={}", options.name(), listener.url());
         var ports =
@@ -148,10 +148,10 @@ public final class ApiServer implements AutoCloseable {
             HttpServerRequest request,
             ProtocolMount[] mounts,
             ApiHttpHandler kubernetesHandler,
-            AuditLog audit) {
+            EndpointSecurity security) {
         for (ProtocolMount mount : mounts) {
             if (request.uri().startsWith(mount.prefix())) {
-                dispatchToMount(request, mount, audit);
+                dispatchToMount(request, mount, security);
                 return;
             }
         }
@@ -163,7 +163,7 @@ public final class ApiServer implements AutoCloseable {
      * which disables the idle check: a mounted protocol closes its own connections.
      */
     private static void dispatchToMount(
-            HttpServerRequest request, ProtocolMount mount, AuditLog auditLog) {
+            HttpServerRequest request, ProtocolMount mount, EndpointSecurity security) {
         List<X509Certificate> chain = HttpsListener.peerCertificates(request.connection());
         UserIdentity client =
                 chain.isEmpty()
@@ -172,9 +172,12 @@ public final class ApiServer implements AutoCloseable {
                                 "certificate " + chain.getFirst().getSubjectX500Principal(),
                                 List.of());
         ClientConnection connection = ClientConnection.of(request);
-        if (connection.beginRequest(client)) {
+        boolean isValid =
+                !chain.isEmpty()
+                        && security.authenticator().refusalOf(chain.getFirst()).get().isEmpty();
+        if (connection.beginRequest(isValid ? client : UserIdentity.ANONYMOUS)) {
             RequestAudit audit =
-                    auditLog.begin(request, new AuthenticationResult.Authenticated(client));
+                    security.audit().begin(request, new AuthenticationResult.Authenticated(client));
             HttpServerResponse response = request.response();
             Runnable completeAudit =
                     () ->
@@ -183,7 +186,7 @@ public final class ApiServer implements AutoCloseable {
                                             ? response.getStatusCode()
                                             : RequestAudit.CLIENT_CLOSED_REQUEST);
             response.endHandler(_ -> completeAudit.run()).closeHandler(_ -> completeAudit.run());
-            mount.handler().accept(request, chain);
+            mount.handler().accept(request, isValid ? chain : List.of());
         } else {
             connection.abort();
         }

@@ -12,7 +12,7 @@ import java.util.function.BiConsumer;
  *
  * @param prefix the path prefix that selects this protocol
  * @param handler called on an event loop with the client's verified certificate chain, which is
- *     empty if the client presented none
+ *     empty if the client presented none, or one that is revoked
  */
 public record ProtocolMount(
         String prefix, BiConsumer<HttpServerRequest, List<X509Certificate>> handler) {}

@@ -18,6 +18,7 @@ import dev.portolan.cli.command.PlaceCommand;
 import dev.portolan.cli.command.PolicyCommand;
 import dev.portolan.cli.command.RebalanceCommand;
 import dev.portolan.cli.command.ReleaseCommand;
+import dev.portolan.cli.command.RevokeCommand;
 import dev.portolan.cli.command.RolloutCommand;
 import dev.portolan.cli.command.StatusCommand;
 import dev.portolan.cli.command.UnjoinCommand;
@@ -89,6 +90,7 @@ public final class Portolan {
                     NodesCommand.class,
                     BackupCommand.class,
                     EncryptionCommand.class,
+                    RevokeCommand.class,
                     CompletionCommand.class,
                     HelpCommand.class);
 

@@ -43,6 +43,7 @@ final class RootHelp {
               config        Validate a control node's settings
               backup        Create, verify and restore backups
               encryption    Manage the keys that encrypt Secrets at rest
+              revoke        Revoke the certificates of a node, an agent or a user
 
             Run a server:
               daemon        Run one node of the control cluster

@@ -10,6 +10,7 @@ import dev.portolan.model.autoscale.ScaleTarget;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.policy.HelmMetadata;
 import dev.portolan.model.policy.OverridePolicy;
+import dev.portolan.model.control.RevocationList;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -159,6 +160,9 @@ public final class WriteAuthorizer {
         if (VolumeGroup.isLeaseKey(key)) {
             requireClusterAdmin(
                     caller, key, "this name is reserved for the fencing of protected volumes");
+        }
+        if (key.equals(RevocationList.KEY) || key.equals(RevocationList.VOLUME_AGENTS_KEY)) {
+            requireClusterAdmin(caller, key, "it lists the revoked certificates");
         }
         if (RolloutSnapshot.isKey(key)) {
             requireClusterAdmin(

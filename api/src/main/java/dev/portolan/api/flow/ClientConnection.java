@@ -9,21 +9,29 @@ import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.impl.HttpServerConnection;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /**
  * An accepted client connection, which is closed after too long without an open request. Received
  * bytes do not count as activity, so a client cannot hold it open by sending headers slowly.
  */
 public final class ClientConnection {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
+    private static final Duration CERTIFICATE_CHECK_INTERVAL = Duration.ofSeconds(1);
+
     /**
      * The time allowed for the TLS handshake and the first request's headers. Also the interval of
      * idle checks.
@@ -47,6 +55,7 @@ public final class ClientConnection {
     // closes a connection that has sent no request.
     private int idleChecks = MAX_IDLE_CHECKS;
     private boolean authenticated;
+    private boolean certificateRefused;
 
     /** The account of the latest request. Owned by the event loop. */
     private @Nullable UserFlowAccount account;
@@ -59,7 +68,11 @@ public final class ClientConnection {
 
     /** Returns the connection of a request to a server that uses {@link ConnectionLimits}. */
     public static ClientConnection of(HttpServerRequest request) {
-        return ((HttpServerConnection) request.connection())
+        return of(request.connection());
+    }
+
+    public static ClientConnection of(HttpConnection connection) {
+        return ((HttpServerConnection) connection)
                 .channelHandlerContext()
                 .channel()
                 .attr(KEY)
@@ -162,6 +175,33 @@ public final class ClientConnection {
     public void abort() {
         ChannelHandlerContext first = channel.pipeline().firstContext();
         var _ = first == null ? channel.close() : first.close();
+    }
+
+    /**
+     * Aborts this connection when its client certificate stops being valid. If it is invalid
+     * already, the connection stays open, so that requests get a 401. Call this on the event loop.
+     *
+     * @param refusal supplies the current reason to refuse the certificate
+     */
+    public void abortOnceRefused(Supplier<Optional<String>> refusal) {
+        certificateRefused = refusal.get().isPresent();
+        long millis = CERTIFICATE_CHECK_INTERVAL.toMillis();
+        Future<?> checks =
+                channel.eventLoop()
+                        .scheduleWithFixedDelay(
+                                () -> onCertificateChecked(refusal.get()),
+                                millis,
+                                millis,
+                                TimeUnit.MILLISECONDS);
+        var _ = channel.closeFuture().addListener(_ -> checks.cancel(false));
+    }
+
+    private void onCertificateChecked(Optional<String> refusal) {
+        if (refusal.isPresent() && !certificateRefused) {
+            LOG.warn("event=session-ended client={} reason=\"{}\"", address, refusal.get());
+            abort();
+        }
+        certificateRefused = refusal.isPresent();
     }
 
     private void closeIfIdle() {

@@ -2,6 +2,7 @@ package dev.portolan.api.listener;
 
 import dev.portolan.api.audit.AuditLog;
 import dev.portolan.api.security.BearerTokens;
+import dev.portolan.api.security.CertificateCheck;
 import dev.portolan.api.security.CertificateFiles;
 import dev.portolan.api.security.OidcTokenVerifier;
 import dev.portolan.api.security.RequestAuthenticator;
@@ -23,8 +24,19 @@ public record EndpointSecurity(
         Optional<OidcTokenVerifier> oidc,
         Optional<ServiceAccountTokens> serviceAccounts,
         Optional<CertificateFiles> certificate,
-        AuditLog audit)
+        AuditLog audit,
+        CertificateCheck clientCertificates)
         implements EndpointSecurityBuilder.With {
+    /** Creates settings that leave client certificates to the TLS handshake. */
+    public EndpointSecurity(
+            BearerTokens tokens,
+            Optional<OidcTokenVerifier> oidc,
+            Optional<ServiceAccountTokens> serviceAccounts,
+            Optional<CertificateFiles> certificate,
+            AuditLog audit) {
+        this(tokens, oidc, serviceAccounts, certificate, audit, CertificateCheck.NONE);
+    }
+
     /** Returns settings with static tokens, but no OIDC, external certificate or audit log. */
     public static EndpointSecurity of(BearerTokens tokens) {
         return new EndpointSecurity(
@@ -36,6 +48,6 @@ public record EndpointSecurity(
     }
 
     public RequestAuthenticator authenticator() {
-        return new RequestAuthenticator(tokens, oidc, serviceAccounts);
+        return new RequestAuthenticator(tokens, oidc, serviceAccounts, clientCertificates);
     }
 }

@@ -82,6 +82,7 @@ public final class HttpsListener implements AutoCloseable {
                 vertx.createHttpServer(customizer.apply(serverOptions(endpoint)))
                         .connectionHandler(connection -> {
                             logConnectionErrors(connection);
+                            abortOnceRefused(connection, endpoint.security());
                             onConnection.handle(connection);
                         })
                         .requestHandler(
@@ -160,6 +161,18 @@ public final class HttpsListener implements AutoCloseable {
                     : certificates.stream().map(X509Certificate.class::cast).toList();
         } catch (SSLPeerUnverifiedException e) {
             return List.of();
+        }
+    }
+
+    /**
+     * Ends the connection's watches, streams and tunnels when its certificate expires or is
+     * revoked.
+     */
+    private static void abortOnceRefused(HttpConnection connection, EndpointSecurity security) {
+        List<X509Certificate> chain = peerCertificates(connection);
+        if (!chain.isEmpty()) {
+            ClientConnection.of(connection)
+                    .abortOnceRefused(security.authenticator().refusalOf(chain.getFirst()));
         }
     }
 

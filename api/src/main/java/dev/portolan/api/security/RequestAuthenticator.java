@@ -34,15 +34,18 @@ public final class RequestAuthenticator {
     private final BearerTokens tokens;
     private final Optional<OidcTokenVerifier> oidc;
     private final Optional<ServiceAccountTokens> serviceAccounts;
+    private final CertificateCheck certificates;
 
     public RequestAuthenticator(BearerTokens tokens) {
-        this(tokens, Optional.empty(), Optional.empty());
+        this(tokens, Optional.empty(), Optional.empty(), CertificateCheck.NONE);
     }
 
     public RequestAuthenticator(
             BearerTokens tokens,
             Optional<OidcTokenVerifier> oidc,
-            Optional<ServiceAccountTokens> serviceAccounts) {
+            Optional<ServiceAccountTokens> serviceAccounts,
+            CertificateCheck certificates) {
+        this.certificates = certificates;
         this.serviceAccounts = serviceAccounts;
         this.tokens = tokens;
         this.oidc = oidc;
@@ -106,9 +109,28 @@ public final class RequestAuthenticator {
             return authenticateToken(authorization.get());
         }
         List<X509Certificate> chain = peerCertificates.get();
-        return chain.isEmpty()
-                ? new AuthenticationResult.Anonymous()
-                : authenticateCertificate(chain.getFirst());
+        if (chain.isEmpty()) {
+            return new AuthenticationResult.Anonymous();
+        }
+        AuthenticationResult result = authenticateCertificate(chain.getFirst());
+        return certificates
+                .refusal(chain.getFirst(), userOf(result))
+                .<AuthenticationResult>map(AuthenticationResult.Rejected::new)
+                .orElse(result);
+    }
+
+    /**
+     * Returns a supplier of the current reason to refuse a user's, node's or agent's certificate.
+     */
+    public Supplier<Optional<String>> refusalOf(X509Certificate certificate) {
+        Optional<String> user = userOf(authenticateCertificate(certificate));
+        return () -> certificates.refusal(certificate, user);
+    }
+
+    private static Optional<String> userOf(AuthenticationResult result) {
+        return result instanceof AuthenticationResult.Authenticated authenticated
+                ? Optional.of(authenticated.identity().user())
+                : Optional.empty();
     }
 
     private AuthenticationResult authenticateToken(String authorization) {

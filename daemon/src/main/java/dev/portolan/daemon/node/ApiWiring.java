@@ -84,6 +84,7 @@ final class ApiWiring {
         PrometheusMeterRegistry registry = core.telemetry().registry();
         security =
                 SecurityWiring.start(config.security(), environment, registry, lifecycle)
+                        .withClientCertificates(core.control()::certificateRefusal)
                         .withServiceAccounts(
                                 new ServiceAccountTokens(
                                         core.authority(),

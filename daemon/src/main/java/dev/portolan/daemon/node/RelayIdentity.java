@@ -1,5 +1,6 @@
 package dev.portolan.daemon.node;
 
+import dev.portolan.model.control.NodeName;
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.IssuedCertificate;
 import dev.portolan.control.engines.ControlOptions;
@@ -17,15 +18,15 @@ import java.util.Optional;
 /**
  * The certificate with which a follower asks the leader for a tunnel. Every node issues its own.
  */
-record RelayIdentity(CertificateAuthority authority, Optional<String> peerHost)
+record RelayIdentity(CertificateAuthority authority, NodeName node, Optional<String> peerHost)
         implements LeaderRelay.NodeIdentity {
-    /** Raft peers, the Kubernetes API and gRPC all reject this name. */
-    private static final String NAME = "portolan://control/tunnels/relay";
+    /** Raft peers, the Kubernetes API and gRPC all reject a name with this prefix. */
+    private static final String PREFIX = "portolan://control/tunnels/relay/";
 
     static RelayIdentity of(CertificateAuthority authority, ControlOptions options) {
         return new RelayIdentity(
                 authority,
-                options.peers().stream()
+                options.nodeId(), options.peers().stream()
                         .filter(peer -> peer.node().equals(options.nodeId()))
                         .map(NodeAddress::host)
                         .findFirst());
@@ -33,7 +34,7 @@ record RelayIdentity(CertificateAuthority authority, Optional<String> peerHost)
 
     @Override
     public TlsIdentity certificate() {
-        IssuedCertificate issued = authority.issueNode(URI.create(NAME));
+        IssuedCertificate issued = authority.issueNode(URI.create(PREFIX + node));
         return TlsIdentity.parse(
                 "the relay certificate", issued.certificatePem(), issued.privateKeyPem());
     }
@@ -47,7 +48,7 @@ record RelayIdentity(CertificateAuthority authority, Optional<String> peerHost)
     public boolean isControlNode(X509Certificate certificate) {
         try {
             Collection<List<?>> names = certificate.getSubjectAlternativeNames();
-            return names != null && names.stream().anyMatch(name -> NAME.equals(name.getLast()));
+            return names != null && names.stream().anyMatch(name -> String.valueOf(name.getLast()).startsWith(PREFIX));
         } catch (CertificateParsingException unreadable) {
             return false;
         }

@@ -85,6 +85,11 @@ class BrokenConnectionsIT {
             drain                 | a                                | WRITES
             nodes add             | b=127.0.0.1:1                    | WRITES
             nodes remove          | b                                | WRITES
+            revoke node           | b                                | WRITES
+            revoke user           | ann                              | WRITES
+            revoke certificate    | DIR/server.crt                   | WRITES
+            revoke agent          | a                                | WRITES_LATER
+            revoke list           |                                  | READS
             nodes transfer        |                                  | WRITES
             place                 | -f DIR/manifest                  | WRITES
             rebalance             |                                  | WRITES
@@ -104,6 +109,9 @@ class BrokenConnectionsIT {
     @BeforeEach
     void writeInputs() throws IOException {
         Files.writeString(directory.resolve("manifest"), "kind: Deployment");
+        Files.writeString(
+                directory.resolve("server.crt"),
+                authority.issueServer(List.of("a")).certificatePem());
         SecretKeyset keys = SecretKeyset.generate();
         oldKey = keys.primary();
         Files.writeString(directory.resolve("keys"), keys.withNewKey().toJson());

@@ -65,6 +65,7 @@ class CommandConventionsTest {
                         "nodes",
                         "policy suggest",
                         "release status",
+                        "revoke list",
                         "rollout status",
                         "status",
                         "what-if add",

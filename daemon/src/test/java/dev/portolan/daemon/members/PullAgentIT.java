@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.portolan.cli.client.KubectlApply;
+import dev.portolan.cli.join.CertificateRevoker;
 import dev.portolan.cli.join.MemberRegistry;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.daemon.node.ComponentLifecycle;
@@ -219,6 +220,28 @@ class PullAgentIT {
         agentClockOffset = Duration.ofHours(9);
 
         await().atMost(AWAIT_TIMEOUT).until(() -> !agentSecretValue("certificate").equals(before));
+    }
+
+    @Test
+    void aRevokedAgentLosesItsTunnelsAndReturnsWithANewToken() {
+        var registry = new MemberRegistry(federation.client());
+        var revoker = new CertificateRevoker(registry);
+        String oldKey = agentSecretValue("private-key");
+
+        revoker.revoke(revoker.agentOf(NAME));
+        await().atMost(AWAIT_TIMEOUT).until(() -> !registry.require(NAME).isReady());
+
+        JoinToken token = registry.issueJoinToken(systemSecret("edge"), Duration.ofMinutes(5));
+        MemberApi api = connect(member.url(), member.credentials()).api();
+        api.requireSuccess(
+                "patch",
+                api.send(
+                        "PATCH",
+                        "api/v1/namespaces/portolan-system/secrets/" + JoinToken.SECRET.name(),
+                        "application/merge-patch+json",
+                        token.memberSecret()));
+        await().atMost(AWAIT_TIMEOUT).until(() -> registry.require(NAME).isReady());
+        assertThat(agentSecretValue("private-key")).isNotEqualTo(oldKey);
     }
 
     private JoinToken register(String name) {

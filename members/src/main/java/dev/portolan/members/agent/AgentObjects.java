@@ -1,6 +1,7 @@
 package dev.portolan.members.agent;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.control.RevocationList;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -33,8 +34,7 @@ public final class AgentObjects {
      * The ConfigMap in the control cluster that has a {@link #revocationKey} for each member whose
      * volume certificates were revoked.
      */
-    public static final ResourceKey REVOCATIONS =
-            new ResourceKey(ResourceType.CONFIG_MAPS, Namespace.SYSTEM, "volume-revocations");
+    public static final ResourceKey REVOCATIONS = RevocationList.VOLUME_AGENTS_KEY;
 
     /** A JSON list of {@link dev.portolan.model.cluster.LatencySample}. */
     public static final String LATENCY_KEY = "latency.json";

@@ -92,15 +92,14 @@ public final class AgentEndpoint {
         } else if (!request.canUpgradeToWebSocket()) {
             reply(request, 400, "a tunnel request must be a WebSocket upgrade");
         } else {
-            BooleanSupplier valid =
-                    () ->
-                            tunnels.get().isPresent()
-                                    && registry.isRegisteredAgent(member, clientKey);
+            BooleanSupplier registered = () -> registry.isRegisteredAgent(member, clientKey);
+            BooleanSupplier leading = () -> tunnels.get().isPresent();
             var local = request.localAddress();
             leader.relay()
                     .ifPresent(relay ->
                             relay.publish(new HostPort(local.hostAddress(), local.port())));
-            request.toWebSocket().onSuccess(socket -> leader.addIdleTunnel(member, socket, valid));
+            request.toWebSocket()
+                    .onSuccess(socket -> leader.addIdleTunnel(member, socket, registered, leading));
         }
     }
 

@@ -21,9 +21,11 @@ import org.slf4j.LoggerFactory;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -47,14 +49,18 @@ public final class AgentTunnels {
     private static final Duration DIAL_RETRY_DELAY = Duration.ofMillis(100);
     private static final int DIAL_ATTEMPTS = 30;
 
-    private record IdleTunnel(ServerWebSocket socket, BooleanSupplier valid) {}
+    private record Tunnel(
+            ServerWebSocket socket, BooleanSupplier registered, BooleanSupplier leading) {}
 
     private final Vertx vertx;
     private final String password = UUID.randomUUID().toString();
     private final Object proxyLock = new Object();
 
     /** Guarded by this; the newest tunnel is the last. */
-    private final Map<ClusterName, Deque<IdleTunnel>> idleTunnels = new HashMap<>();
+    private final Map<ClusterName, Deque<Tunnel>> idleTunnels = new HashMap<>();
+
+    /** Guarded by this. */
+    private final List<Tunnel> usedTunnels = new ArrayList<>();
 
     /** Guarded by {@link #proxyLock}; started for the first member in pull mode. */
     private @Nullable HttpServer proxy;
@@ -97,17 +103,23 @@ public final class AgentTunnels {
     }
 
     /**
-     * @param valid becomes false when the agent is revoked or this node stops leading
+     * @param registered becomes false when the agent's key is replaced, which ends the tunnel even
+     *     if it is in use
+     * @param leading becomes false when this node stops leading, which ends the tunnel if it is
+     *     idle
      */
     synchronized void addIdleTunnel(
-            ClusterName member, ServerWebSocket socket, BooleanSupplier valid) {
+            ClusterName member,
+            ServerWebSocket socket,
+            BooleanSupplier registered,
+            BooleanSupplier leading) {
         socket.exceptionHandler(failure ->
                 LOG.debug(
                         "event=tunnel-broken member={} reason=\"{}\"",
                         member,
                         failure.getMessage()));
-        Deque<IdleTunnel> tunnels = idleTunnels.computeIfAbsent(member, _ -> new ArrayDeque<>());
-        tunnels.addLast(new IdleTunnel(socket, valid));
+        Deque<Tunnel> tunnels = idleTunnels.computeIfAbsent(member, _ -> new ArrayDeque<>());
+        tunnels.addLast(new Tunnel(socket, registered, leading));
         if (tunnels.size() > MAX_IDLE_PER_MEMBER) {
             tunnels.removeFirst().socket().close();
         }
@@ -116,16 +128,23 @@ public final class AgentTunnels {
     private synchronized void sweep() {
         idleTunnels.values().forEach(tunnels -> tunnels.removeIf(AgentTunnels::closeIfInvalid));
         idleTunnels.values().removeIf(Deque::isEmpty);
+        usedTunnels.removeIf(tunnel -> closeUnless(tunnel, tunnel.registered()));
     }
 
     private synchronized Optional<ServerWebSocket> pollIdleTunnel(ClusterName member) {
-        Deque<IdleTunnel> tunnels = idleTunnels.getOrDefault(member, new ArrayDeque<>());
+        Deque<Tunnel> tunnels = idleTunnels.getOrDefault(member, new ArrayDeque<>());
         tunnels.removeIf(AgentTunnels::closeIfInvalid);
-        return Optional.ofNullable(tunnels.pollLast()).map(IdleTunnel::socket);
+        Optional<Tunnel> taken = Optional.ofNullable(tunnels.pollLast());
+        taken.ifPresent(usedTunnels::add);
+        return taken.map(Tunnel::socket);
     }
 
-    private static boolean closeIfInvalid(IdleTunnel tunnel) {
-        boolean invalid = tunnel.socket().isClosed() || !tunnel.valid().getAsBoolean();
+    private static boolean closeIfInvalid(Tunnel tunnel) {
+        return closeUnless(tunnel, tunnel.leading()) || closeUnless(tunnel, tunnel.registered());
+    }
+
+    private static boolean closeUnless(Tunnel tunnel, BooleanSupplier valid) {
+        boolean invalid = tunnel.socket().isClosed() || !valid.getAsBoolean();
         if (invalid) {
             tunnel.socket().close();
         }

@@ -30,6 +30,9 @@ public record JoinToken(String value) {
     /** The public key of the agent that used the token; empty while it is unused. */
     static final String USED_BY_KEY = "join-token.used-by";
 
+    /** The public key of the member's registered agent, in Base64. */
+    public static final String AGENT_KEY = "agent.pub";
+
     public static JoinToken generate(SecureRandom random) {
         byte[] bytes = new byte[32];
         random.nextBytes(bytes);

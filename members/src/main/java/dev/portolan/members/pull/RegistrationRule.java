@@ -20,8 +20,6 @@ final class RegistrationRule {
     static final String INVALID_CREDENTIALS =
             "the join token or certificate is not valid for this member";
 
-    private static final String AGENT_KEY = "agent.pub";
-
     private RegistrationRule() {}
 
     sealed interface Decision {}
@@ -37,7 +35,7 @@ final class RegistrationRule {
      * @param clientKey the public key of the verified client certificate, if there is one
      */
     static boolean isRegisteredAgent(SecretData secret, Optional<String> clientKey) {
-        return clientKey.isPresent() && clientKey.equals(secret.value(AGENT_KEY));
+        return clientKey.isPresent() && clientKey.equals(secret.value(JoinToken.AGENT_KEY));
     }
 
     static Decision decide(
@@ -73,7 +71,7 @@ final class RegistrationRule {
                     : new Denied("the join token has been used by another agent");
         }
         values.put(JoinToken.USED_BY_KEY, request.publicKey());
-        values.put(AGENT_KEY, request.publicKey());
+        values.put(JoinToken.AGENT_KEY, request.publicKey());
         return new Accepted(secret.with(values));
     }
 }

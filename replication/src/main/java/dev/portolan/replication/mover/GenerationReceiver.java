@@ -105,6 +105,7 @@ public final class GenerationReceiver implements AutoCloseable {
             plain.setSoTimeout((int) timeout.toMillis());
             PeerTls.Accepted connection = tls.accept(plain);
             authenticated = true;
+            tls.closeOnRevocation(connection.socket(), plain);
             handshakes.remove(plain);
             if (!slots.tryAcquire(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new IOException(MAX_TRANSFERS + " other transfers are in progress");

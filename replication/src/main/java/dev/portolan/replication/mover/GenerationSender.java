@@ -59,6 +59,7 @@ public final class GenerationSender {
             Epoch epoch) {
         try {
             Socket socket = tls.connect(plain, receiver);
+            tls.closeOnRevocation(socket, plain);
             try (var out =
                             new WriteTimeoutOutputStream(
                                     socket.getOutputStream(),

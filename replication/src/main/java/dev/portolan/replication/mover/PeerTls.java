@@ -5,10 +5,14 @@ import dev.portolan.model.net.Pem;
 import dev.portolan.model.net.PemException;
 import dev.portolan.model.net.TlsIdentity;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -22,6 +26,8 @@ import javax.net.ssl.SSLSocket;
  * a blocked write, close the plain socket: closing the TLS socket waits for that write.
  */
 public final class PeerTls {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerTls.class);
+    private static final Duration REVOCATION_CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final String PROTOCOL = "TLSv1.3";
     private static final String CIPHER_SUITE = "TLS_AES_128_GCM_SHA256";
     private static final String COMMON_NAME_PREFIX = "CN=";
@@ -121,6 +127,25 @@ public final class PeerTls {
                             + " --rotate-volume-key` replaces it");
         }
         return peer;
+    }
+
+    /**
+     * Repeats {@link #verify} in the background while {@code plain} is open, and closes it on
+     * failure.
+     */
+    void closeOnRevocation(Socket socket, Socket plain) {
+        Thread.ofVirtual()
+                .name("revocation-check")
+                .start(() -> {
+                    try (plain) {
+                        while (!plain.isClosed()) {
+                            var _ = verify(socket);
+                            Thread.sleep(REVOCATION_CHECK_INTERVAL);
+                        }
+                    } catch (IOException | InterruptedException e) {
+                        LOG.warn("event=session-ended reason=\"{}\"", e.getMessage());
+                    }
+                });
     }
 
     private static ClusterName memberOf(X509Certificate certificate) throws IOException {

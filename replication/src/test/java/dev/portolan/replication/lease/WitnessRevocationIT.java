@@ -1,6 +1,7 @@
 package dev.portolan.replication.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.model.cluster.ClusterName;
@@ -8,20 +9,26 @@ import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
+import dev.portolan.replication.mover.GenerationReceiver;
 import dev.portolan.replication.mover.PeerAuthority;
 import dev.portolan.replication.mover.PeerTls;
+import dev.portolan.replication.mover.ReceiverPolicy;
 import dev.portolan.replication.mover.Revocations;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -68,6 +75,27 @@ class WitnessRevocationIT {
                 assertThat(client.ask(GROUP, new Epoch(2)).getClass().getSimpleName())
                         .isEqualTo(vote);
             }
+        }
+    }
+
+    @Test
+    void aRevocationEndsATransferThatHasBegun() throws IOException {
+        var listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        ReceiverPolicy policy = _ -> new ReceiverPolicy.Refused("unused");
+        try (var _ =
+                        GenerationReceiver.start(
+                                listener, policy, tls(WITNESS), Duration.ofMinutes(5));
+                var plain = new Socket(listener.getInetAddress(), listener.getLocalPort())) {
+            InputStream replies = tls(PRIMARY).connect(plain, WITNESS).getInputStream();
+            plain.setSoTimeout(500);
+            assertThatThrownBy(replies::read).isInstanceOf(SocketTimeoutException.class);
+
+            Files.writeString(
+                    mount.resolve(AgentObjects.revocationKey(PRIMARY)),
+                    now.plusSeconds(1).toString());
+
+            plain.setSoTimeout(20_000);
+            assertThat(replies.read()).isEqualTo(-1);
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.portolan.control.engines;
 
+import java.security.cert.X509Certificate;
+import dev.portolan.model.control.RevocationList;
 import dev.portolan.control.engines.embedded.RaftAdmin;
 import dev.portolan.control.engines.embedded.RaftCommandLog;
 import dev.portolan.control.engines.embedded.RaftOptions;
@@ -73,8 +75,7 @@ public final class ControlNode implements AutoCloseable {
     private final ControlCluster cluster;
     private final LeadershipNotifier leadership = new LeadershipNotifier();
 
-    private ControlNode(
-            ControlOptions options, Function<StateMachineReplica, DurableLog> logFactory) {
+    private ControlNode(ControlOptions options, FatalHandler fatalHandler) {
         this.options = options;
         this.cipher = new SecretCipher(options.keyFile());
         this.localState = new LocalState(FederationState.empty());
@@ -83,12 +84,12 @@ public final class ControlNode implements AutoCloseable {
                         options.dataDir().resolve(FileSnapshotStore.DIRECTORY_NAME),
                         SNAPSHOT_FETCH_TIMEOUT);
         StateMachineReplica replica = new StateMachineReplica(localState, snapshots);
-        this.log = logFactory.apply(replica);
+        this.log = startLog(options, replica, fatalHandler);
         this.cluster =
                 switch (log) {
                     case RaftAdmin raftAdmin ->
                             new DynamicControlCluster(
-                                    raftAdmin, options.electionTimeout(), options.writeTimeout());
+                                    raftAdmin, () -> revocations(replica.state()), options.electionTimeout(), options.writeTimeout());
                     case EtcdCommandLog etcd -> etcd.cluster();
                     default -> new StaticControlCluster(options, log.leadership());
                 };
@@ -131,19 +132,22 @@ public final class ControlNode implements AutoCloseable {
      * @throws java.io.UncheckedIOException if the directory or the port cannot be used
      */
     public static ControlNode start(ControlOptions options, FatalHandler fatalHandler) {
-        return new ControlNode(
-                options,
-                replica ->
-                        switch (options.engine()) {
-                            case EMBEDDED ->
-                                    RaftCommandLog.start(
-                                            raftOptions(options), replica, fatalHandler);
-                            case ETCD ->
-                                    EtcdCommandLog.start(options.forEtcd(), replica, fatalHandler);
-                            case ATOMIX ->
-                                    AtomixLoader.load().start(options, replica, fatalHandler);
-                        });
-    }
+        return new ControlNode(options, fatalHandler);
+}
+
+private static DurableLog startLog(ControlOptions given, StateMachineReplica replica, FatalHandler fatalHandler) {
+Function<X509Certificate, Optional<String>> refusal = peer -> revocations(replica.state()).refusal(peer, Optional.empty(), given.clock().instant());
+ControlOptions options = given.withCredentials(given.credentials().map(source -> source.refusing(refusal)));
+return switch (options.engine()) {
+case EMBEDDED -> RaftCommandLog.start(raftOptions(options), replica, fatalHandler);
+case ETCD -> EtcdCommandLog.start(options.forEtcd(), replica, fatalHandler);
+case ATOMIX -> AtomixLoader.load().start(options, replica, fatalHandler);
+};
+}
+
+private static RevocationList revocations(FederationState state) {
+return RevocationList.of(state.get(RevocationList.KEY).map(StoredObject::content));
+}
 
     private static RaftOptions raftOptions(ControlOptions options) {
         return new RaftOptions(
@@ -220,7 +224,12 @@ public final class ControlNode implements AutoCloseable {
         return cipher.decrypt(stored);
     }
 
-    /** Returns the object store, which decrypts Secrets. {@link #state} holds them encrypted. */
+    /** Applies {@link RevocationList#refusal} to this node's state and clock, without blocking. */
+public Optional<String> certificateRefusal(X509Certificate certificate, Optional<String> user) {
+return revocations(state()).refusal(certificate, user, options.clock().instant());
+}
+
+/** Returns the object store, which decrypts Secrets. {@link #state} holds them encrypted. */
     public ResourceStore store() {
         return store;
     }

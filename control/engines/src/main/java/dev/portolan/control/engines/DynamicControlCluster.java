@@ -11,6 +11,7 @@ import dev.portolan.control.raft.RaftStatus;
 import dev.portolan.model.control.ControlCluster;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
+import dev.portolan.model.control.RevocationList;
 import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoreException.Reason;
 
@@ -20,6 +21,7 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Membership administration for a log engine that supports online changes. Any node accepts a
@@ -30,6 +32,7 @@ final class DynamicControlCluster implements ControlCluster {
     private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
     private final RaftAdmin log;
+    private final Supplier<RevocationList> revocations;
     private final Duration electionTimeout;
     private final Duration changeTimeout;
 
@@ -37,8 +40,13 @@ final class DynamicControlCluster implements ControlCluster {
      * @param electionTimeout the time without contact after which a node counts as unavailable
      * @param changeTimeout the time allowed for one membership change
      */
-    DynamicControlCluster(RaftAdmin log, Duration electionTimeout, Duration changeTimeout) {
+    DynamicControlCluster(
+            RaftAdmin log,
+            Supplier<RevocationList> revocations,
+            Duration electionTimeout,
+            Duration changeTimeout) {
         this.log = log;
+        this.revocations = revocations;
         this.electionTimeout = electionTimeout;
         this.changeTimeout = changeTimeout;
         log.setRequestHandler(request ->
@@ -86,6 +94,16 @@ final class DynamicControlCluster implements ControlCluster {
 
     @Override
     public Outcome add(NodeAddress node) {
+        if (revocations.get().find(RevocationList.Subject.node(node.node().value())).isPresent()) {
+            return new Refused(
+                    Refused.Reason.UNSAFE,
+                    "node "
+                            + node.node()
+                            + " is revoked: choose another name, or run `portolan revoke node"
+                            + " --undo "
+                            + node.node()
+                            + "`");
+        }
         return submitChange(new MembershipRequest.Add(node));
     }
 

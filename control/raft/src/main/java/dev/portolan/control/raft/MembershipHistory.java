@@ -68,6 +68,13 @@ final class MembershipHistory {
         return Optional.of(isMember ? Reason.DISK_MISMATCH : Reason.REMOVED);
     }
 
+    /** Returns true if the node is neither in the committed nor in the latest known membership. */
+    boolean isOutsider(NodeName node, long commitIndex) {
+        return !latest().all().isEmpty()
+                && latest().find(node).isEmpty()
+                && at(commitIndex).getValue().find(node).isEmpty();
+    }
+
     /** Records the entry's membership if it is a configuration change. */
     void onAppend(LogEntry entry) {
         if (entry.kind() == LogEntry.Kind.CONF_CHANGE) {

@@ -60,7 +60,7 @@ public final class Raft {
 
     /** Processes a message from a peer. */
     public void step(NodeName from, RaftMessage message, long now) {
-        if (election.exclusionReason() != null) {
+        if (election.exclusionReason() != null || !election.admit(from, message, now)) {
             return;
         }
         switch (message) {

@@ -96,6 +96,42 @@ final class RaftElection {
         return timer.deadline();
     }
 
+    /**
+     * Returns true if a message may be processed. A node outside the membership was either removed,
+     * or added by an entry that this node lacks. It may therefore campaign and lead, but only while
+     * no other leader is active. A refused candidate is informed of its removal.
+     */
+    boolean admit(NodeName from, RaftMessage message, long now) {
+        if (from.equals(leader) || !memberships.isOutsider(from, raftLog.commitIndex())) {
+            return true;
+        }
+        if (!hasActiveLeader(now)) {
+            return message instanceof RaftMessage.RequestVote
+                    || message instanceof RaftMessage.AppendEntries
+                    || message instanceof RaftMessage.InstallSnapshot;
+        }
+        if (message instanceof RaftMessage.RequestVote request) {
+            var _ = notifyIfExcluded(from, request);
+        }
+        return false;
+    }
+
+    private boolean hasActiveLeader(long now) {
+        return leaderRole != null
+                || (leader != null && timer.isWithinTimeout(lastLeaderContactAt, now));
+    }
+
+    private boolean notifyIfExcluded(NodeName candidate, RaftMessage.RequestVote request) {
+        Optional<Reason> reason =
+                memberships.exclusionReason(candidate, request.diskId(), raftLog.commitIndex());
+        if (reason.isPresent()) {
+            outbox.send(
+                    candidate,
+                    new RaftMessage.Excluded(term(), raftLog.commitIndex(), reason.get()));
+        }
+        return reason.isPresent();
+    }
+
     // Voter
 
     /**
@@ -104,20 +140,11 @@ final class RaftElection {
      */
     void handleRequestVote(NodeName from, RaftMessage.RequestVote request, long now) {
         boolean isUpToDate = request.lastLog().compareTo(raftLog.last()) >= 0;
-        Optional<Reason> exclusion =
-                memberships.exclusionReason(from, request.diskId(), raftLog.commitIndex());
-        if (exclusion.isPresent()) {
-            outbox.send(
-                    from, new RaftMessage.Excluded(term(), raftLog.commitIndex(), exclusion.get()));
-            if (!isUpToDate) {
-                return;
-            }
-            // An up-to-date candidate may have been added by an entry that this node lacks.
+        // An up-to-date candidate may have been added by an entry that this node lacks.
+        if (notifyIfExcluded(from, request) && !isUpToDate) {
+            return;
         }
-        boolean hasActiveLeader =
-                leaderRole != null
-                        || (leader != null && timer.isWithinTimeout(lastLeaderContactAt, now));
-        if (hasActiveLeader && !request.leadershipTransfer()) {
+        if (hasActiveLeader(now) && !request.leadershipTransfer()) {
             return;
         }
         if (request.preVote()) {

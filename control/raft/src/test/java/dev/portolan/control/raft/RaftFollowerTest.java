@@ -220,6 +220,23 @@ class RaftFollowerTest {
                 .isEqualTo(new ReadyMessages(List.of(), List.of()));
     }
 
+    @Test
+    void aRemovedNodeNeitherStopsThisNodeNorReplacesItsLeader() {
+        commitTwoEntries();
+
+        appendEntries(D, 9, new LogPosition(2, 1), entry(3, 9));
+        raft.step(D, new RaftMessage.RequestVote(9, new LogPosition(9, 9), false, true, 4), 0);
+        for (long now : List.of(0L, Duration.ofSeconds(10).toNanos())) {
+            raft.step(D, new AppendEntriesResponse(9, 1, false, 0, 4), now);
+            raft.step(D, new RaftMessage.Excluded(9, 9, Reason.REMOVED), now);
+        }
+
+        assertThat(raft.exclusionReason()).isEmpty();
+        assertThat(raft.leader()).contains(A);
+        assertThat(raft.term()).isEqualTo(1);
+        assertThat(log.last()).isEqualTo(new LogPosition(2, 1));
+    }
+
     private void commitTwoEntries() {
         byte[] membership = RaftMembership.CODEC.encode(voters(A, B, C));
         LogEntry first = new LogEntry(new LogPosition(1, 1), LogEntry.Kind.CONF_CHANGE, membership);

@@ -1,6 +1,9 @@
 package dev.portolan.control.raft.peer;
 
 import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * A supplier of this node's TLS credentials. It is called for every connection, so a renewed
@@ -14,4 +17,27 @@ public interface CredentialSource {
      * @throws IOException if a file is unusable, with its name and the reason
      */
     NodeCredentials current() throws IOException;
+
+    /**
+     * Returns the reason to refuse a peer's verified certificate, if any. Open connections are
+     * checked every second, so it must not block.
+     */
+    default Optional<String> refusal(X509Certificate peer) {
+        return Optional.empty();
+    }
+
+    /** Returns the same credentials with the given {@link #refusal}. */
+    default CredentialSource refusing(Function<X509Certificate, Optional<String>> check) {
+        return new CredentialSource() {
+            @Override
+            public NodeCredentials current() throws IOException {
+                return CredentialSource.this.current();
+            }
+
+            @Override
+            public Optional<String> refusal(X509Certificate peer) {
+                return check.apply(peer);
+            }
+        };
+    }
 }

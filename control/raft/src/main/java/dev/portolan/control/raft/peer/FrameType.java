@@ -14,7 +14,9 @@ enum FrameType {
      */
     PROTOCOL_ERROR(4),
     /** A message that has no reply. */
-    ONE_WAY(5);
+    ONE_WAY(5),
+    /** An empty frame that shows that an idle connection still works. */
+    KEEP_ALIVE(6);
 
     private final int code;
 
@@ -33,6 +35,7 @@ enum FrameType {
             case 3 -> FAILURE;
             case 4 -> PROTOCOL_ERROR;
             case 5 -> ONE_WAY;
+            case 6 -> KEEP_ALIVE;
             default -> null;
         };
     }

@@ -11,9 +11,11 @@ import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 import javax.net.ssl.SSLSocket;
 
@@ -36,8 +38,9 @@ final class PeerConnection {
      *
      * @param socket the TCP socket. Closing it unblocks all I/O immediately, whereas closing the
      *     TLS socket first writes close_notify to a peer that may have stopped reading
+     * @param refusal supplies the current reason to refuse the peer's certificate
      */
-    record Sockets(Socket socket, SSLSocket tlsSocket) {}
+    record Sockets(Socket socket, SSLSocket tlsSocket, Supplier<Optional<String>> refusal) {}
 
     /** Establishes the connection. Runs on the writer thread. */
     interface Connector {
@@ -63,6 +66,7 @@ final class PeerConnection {
     private volatile boolean closed;
     private volatile @Nullable Socket socket;
     private volatile @Nullable Thread writer;
+    private volatile Supplier<Optional<String>> refusal = Optional::empty;
 
     private PeerConnection(
             NodeName node,
@@ -155,6 +159,23 @@ final class PeerConnection {
         }
     }
 
+    /**
+     * Sends a keepalive, or closes this connection if the peer's certificate is no longer valid.
+     */
+    void maintain() {
+        if (closed || socket == null) {
+            return;
+        }
+        Optional<String> reason = refusal.get();
+        if (reason.isPresent()) {
+            LOG.warn("event=session-ended peer={} reason=\"{}\"", node, reason.get());
+            close();
+        } else {
+            // A full queue needs no keepalive.
+            var _ = sender.enqueue(PeerFrame.of(FrameType.KEEP_ALIVE, 0, 0, new byte[0]));
+        }
+    }
+
     void close() {
         closed = true;
         Socket current = socket;
@@ -177,6 +198,7 @@ final class PeerConnection {
         try {
             Sockets sockets = connector.open();
             socket = sockets.socket();
+            refusal = sockets.refusal();
             if (!closed) {
                 Thread.ofPlatform()
                         .daemon()
@@ -241,6 +263,7 @@ final class PeerConnection {
     private void receive(FrameHeader header, DataInputStream in) throws IOException {
         switch (header.type()) {
             case REQUEST -> handleRequest(header, in);
+            case KEEP_ALIVE -> in.skipNBytes(header.length());
             case ONE_WAY -> {
                 flow.acknowledge(header.id());
                 PeerMessageHandlers.OneWayRoute route = handlers.oneWayRoute(header);
@@ -294,6 +317,16 @@ final class PeerConnection {
     private void handleRequest(FrameHeader request, DataInputStream in) throws IOException {
         PeerMessageHandlers.RequestRoute route = handlers.requestRoute(request);
         byte[] payload = readPayload(in, request);
+        if (!handlers.servesRequestsOf(node)) {
+            var _ =
+                    send(
+                            PeerFrame.withReason(
+                                    FrameType.FAILURE,
+                                    request.kind(),
+                                    request.id(),
+                                    peerLabel + " does not belong to the control cluster"));
+            return;
+        }
         var _ =
                 route.handler()
                         .apply(payload)

@@ -1,5 +1,7 @@
 package dev.portolan.control.raft.peer;
 
+import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 import java.io.BufferedOutputStream;
@@ -31,7 +33,9 @@ final class PeerFrameSender {
      */
     static final int MAX_QUEUED_REQUEST_BYTES = 64 * 1024 * 1024;
 
-    private static final int MAX_BATCH_FRAMES = 256;
+    private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(2);
+private static final PeerFrame KEEP_ALIVE = PeerFrame.of(FrameType.KEEP_ALIVE, 0, 0, new byte[0]);
+private static final int MAX_BATCH_FRAMES = 256;
     private static final int BUFFER_BYTES = 64 * 1024;
 
     private static final int MAX_INLINE_PAYLOAD_BYTES = 1_024;
@@ -121,7 +125,8 @@ final class PeerFrameSender {
             pendingFrames.addAndGet(-batch.size());
             batch.forEach(this::releaseBytes);
             batch.clear();
-            batch.add(queue.take());
+            PeerFrame next = queue.poll(KEEP_ALIVE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+if (next == null) { var _ = enqueue(KEEP_ALIVE); } else { batch.add(next); }
             queue.drainTo(batch, MAX_BATCH_FRAMES - 1);
         }
     }

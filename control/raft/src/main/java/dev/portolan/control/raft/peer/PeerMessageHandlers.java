@@ -9,12 +9,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** The registry of request handlers and one-way listeners, by message kind. Thread-safe. */
 final class PeerMessageHandlers {
     private final Map<Integer, RequestRoute> requestRoutes = new ConcurrentHashMap<>();
     private final Map<Integer, OneWayRoute> oneWayRoutes = new ConcurrentHashMap<>();
 
+    private final Predicate<NodeName> isMember;
     private volatile Consumer<NodeName> partialMessageListener = sender -> {};
 
     /** A handler, which throws {@link WireFormatException} for an invalid request. */
@@ -22,6 +24,17 @@ final class PeerMessageHandlers {
 
     /** A listener, which throws {@link WireFormatException} for an invalid message. */
     record OneWayRoute(MessageKind kind, BiConsumer<NodeName, byte[]> listener) {}
+
+    /**
+     * @param isMember selects the nodes whose requests are served
+     */
+    PeerMessageHandlers(Predicate<NodeName> isMember) {
+        this.isMember = isMember;
+    }
+
+    boolean servesRequestsOf(NodeName node) {
+        return isMember.test(node);
+    }
 
     void addRequestHandler(MessageKind kind, Function<byte[], CompletableFuture<byte[]>> handler) {
         if (requestRoutes.put(kind.code(), new RequestRoute(kind, handler)) != null) {

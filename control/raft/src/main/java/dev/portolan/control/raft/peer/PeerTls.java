@@ -10,6 +10,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -95,6 +96,12 @@ final class PeerTls {
         tlsSocket.setUseClientMode(false);
         tlsSocket.setNeedClientAuth(true);
         return handshake(tlsSocket, credentials);
+    }
+
+    /** Returns a supplier of the current reason to refuse the peer's certificate. */
+    Supplier<Optional<String>> refusalOf(SSLSocket socket) throws IOException {
+        var certificate = (X509Certificate) socket.getSession().getPeerCertificates()[0];
+        return () -> source.refusal(certificate);
     }
 
     /** Wraps a TLS error in an exception with an actionable message. */

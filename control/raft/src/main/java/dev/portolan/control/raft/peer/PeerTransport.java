@@ -27,6 +27,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import javax.net.ssl.SSLException;
@@ -43,14 +44,19 @@ public final class PeerTransport implements AutoCloseable {
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration HANDSHAKE_DEADLINE = Duration.ofSeconds(10);
     private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(250);
+    private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(1);
 
-    /** The limit on unauthenticated inbound connections. Further ones are closed immediately. */
+    /** The silence after which a connection counts as half-open. An idle peer sends keepalives. */
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
+
+    /** The limit on unauthenticated inbound connections. */
     private static final int MAX_PENDING_HANDSHAKES = 64;
 
     /** An immutable map, replaced on each update. */
     private volatile Map<NodeName, NodeAddress> peers;
 
-    private final PeerMessageHandlers handlers = new PeerMessageHandlers();
+    private final PeerMessageHandlers handlers =
+            new PeerMessageHandlers(node -> nodes().contains(node));
     private final Map<NodeName, PeerConnection> outgoing = new ConcurrentHashMap<>();
     private final Set<PeerConnection> incoming = ConcurrentHashMap.newKeySet();
     private final Map<NodeName, PeerFlowControl> flows = new ConcurrentHashMap<>();
@@ -91,9 +97,9 @@ public final class PeerTransport implements AutoCloseable {
     }
 
     /**
-     * Like {@link #withStaticPeers}, but accepts any node with a certificate for this cluster. The
-     * handlers must decide whether the sender is a current member. Use {@link #updatePeers} to
-     * change the addresses to dial.
+     * Like {@link #withStaticPeers}, but {@link #updatePeers} changes the peers. Any other node
+     * with a certificate for this cluster can send only one-way messages, because it may be a
+     * leader that this node does not know yet.
      */
     public static PeerTransport withDynamicPeers(
             Map<NodeName, NodeAddress> peers, PeerIdentity self, CredentialSource credentials)
@@ -204,6 +210,15 @@ public final class PeerTransport implements AutoCloseable {
         if (local != null) {
             // Platform threads, so that Raft can connect while virtual threads occupy all carriers.
             Thread.ofPlatform().daemon().name("peers-accept").start(() -> acceptLoop(local));
+            Thread.ofPlatform().daemon().name("peers-keepalive").start(this::maintainConnections);
+        }
+    }
+
+    private void maintainConnections() {
+        while (!closed) {
+            outgoing.values().forEach(PeerConnection::maintain);
+            incoming.forEach(PeerConnection::maintain);
+            LockSupport.parkNanos(KEEP_ALIVE_INTERVAL.toNanos());
         }
     }
 
@@ -275,11 +290,16 @@ public final class PeerTransport implements AutoCloseable {
                     (int) HANDSHAKE_TIMEOUT.toMillis());
             socket.setSoTimeout((int) HANDSHAKE_TIMEOUT.toMillis());
             SSLSocket tlsSocket = local.tls().handshakeAsClient(socket, peer);
+            Supplier<Optional<String>> refusal = local.tls().refusalOf(tlsSocket);
             String rejection =
-                    local.verifier().verifyServer(PeerVerifier.identity(tlsSocket), peer.node());
+                    refusal.get()
+                            .orElse(
+                                    local.verifier()
+                                            .verifyServer(
+                                                    PeerVerifier.identity(tlsSocket), peer.node()));
             runHandshake(local, () -> PeerHandshake.asClient(tlsSocket, rejection));
-            socket.setSoTimeout(0);
-            return new PeerConnection.Sockets(socket, tlsSocket);
+            socket.setSoTimeout((int) READ_TIMEOUT.toMillis());
+            return new PeerConnection.Sockets(socket, tlsSocket, refusal);
         } catch (IOException | RuntimeException e) {
             socket.close();
             throw new IOException(
@@ -332,15 +352,16 @@ public final class PeerTransport implements AutoCloseable {
             socket.setSoTimeout((int) HANDSHAKE_TIMEOUT.toMillis());
             SSLSocket tlsSocket = local.tls().handshakeAsServer(socket);
             Optional<PeerIdentity> caller = PeerVerifier.identity(tlsSocket);
-            String rejection = local.verifier().verifyClient(caller);
+            Supplier<Optional<String>> refusal = local.tls().refusalOf(tlsSocket);
+            String rejection = refusal.get().orElse(local.verifier().verifyClient(caller));
             runHandshake(local, () -> PeerHandshake.asServer(tlsSocket, rejection));
-            socket.setSoTimeout(0);
+            socket.setSoTimeout((int) READ_TIMEOUT.toMillis());
             NodeName node = caller.orElseThrow().node();
             redialIfMoved(node, socket.getInetAddress());
             PeerConnection connection = PeerConnection.inbound(node, handlers, flow(node));
             incoming.removeIf(PeerConnection::isClosed);
             incoming.add(connection);
-            connection.openOnce(() -> new PeerConnection.Sockets(socket, tlsSocket));
+            connection.openOnce(() -> new PeerConnection.Sockets(socket, tlsSocket, refusal));
             if (closed) {
                 connection.close();
             }

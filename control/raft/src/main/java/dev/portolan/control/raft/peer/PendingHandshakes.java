@@ -9,7 +9,8 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.HashMap;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
 
@@ -22,7 +23,7 @@ final class PendingHandshakes {
 
     private final int limit;
     private final Executor afterDeadline;
-    private final Map<Closeable, InetAddress> pending = new HashMap<>();
+    private final Map<Closeable, InetAddress> pending = new LinkedHashMap<>();
 
     /**
      * @param limit connections in total; one address may have a quarter of them
@@ -34,13 +35,21 @@ final class PendingHandshakes {
     }
 
     /**
-     * Admits a connection, or returns false if a limit is reached. An admitted socket is closed at
-     * the deadline unless it has been released by then.
+     * Admits a connection, or returns false if its address has too many. At the total limit, it
+     * evicts the oldest connection of the busiest address, so that strangers cannot lock out the
+     * peers. An admitted socket is closed at the deadline unless it has been released by then.
      */
     synchronized boolean tryAcquire(Closeable socket, InetAddress source) {
-        if (pending.size() >= limit
-                || Collections.frequency(pending.values(), source) >= limit / 4) {
+        if (Collections.frequency(pending.values(), source) >= limit / 4) {
             return false;
+        }
+        if (pending.size() >= limit) {
+
+            expire(
+                    Collections.max(
+                            pending.keySet(),
+                            Comparator.comparingInt(other ->
+                                    Collections.frequency(pending.values(), pending.get(other)))));
         }
         pending.put(socket, source);
         afterDeadline.execute(() -> expire(socket));

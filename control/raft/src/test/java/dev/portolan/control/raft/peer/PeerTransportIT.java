@@ -8,6 +8,7 @@ import dev.portolan.control.raft.wire.WireFormatException;
 import dev.portolan.model.control.NodeAddress;
 
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -18,16 +19,21 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+
+import javax.net.ssl.SSLSocket;
 
 /** Tests requests, limits and reconnection between authenticated nodes. */
 class PeerTransportIT extends PeerTransportFixture {
     private static final MessageKind LARGER_ECHO = new MessageKind(100, "echo", 1024, 1024);
     private static final MessageKind UNKNOWN = new MessageKind(101, "unregistered", 64, 64);
+    private static final Semaphore MAY_INITIALIZE = new Semaphore(0);
 
     @Test
     void returnsReplyOrHandlerFailure() throws Exception {
@@ -120,6 +126,73 @@ class PeerTransportIT extends PeerTransportFixture {
                         assertThat(keepaliveSeconds(address("b").port()))
                                 .isNotEmpty()
                                 .allMatch(seconds -> seconds <= 60));
+    }
+
+    @Test
+    void refusesTheRequestsOfARemovedNode() throws Exception {
+        PeerTransport a = start("a", AUTHORITY.sourceFor("north", "a"));
+        PeerTransport b = start("b", AUTHORITY.sourceFor("north", "b"));
+        echo(a, ECHO, "hello").get(10, TimeUnit.SECONDS);
+
+        b.updatePeers(List.of(address("b")));
+
+        assertThat(failure(echo(a, ECHO, "again")))
+                .hasMessageContaining("node a does not belong to the control cluster");
+    }
+
+    @Test
+    @Tag("slow")
+    void closesASilentConnectionButNotAnIdleOne() throws Exception {
+        CredentialSource credentials = AUTHORITY.sourceFor("north", "a");
+        PeerTransport a = start("a", credentials);
+        start("b", AUTHORITY.sourceFor("north", "b"));
+        CompletableFuture<byte[]> waiting =
+                a.call(
+                        id("b"),
+                        ECHO,
+                        "hang".getBytes(UTF_8),
+                        bytes -> bytes,
+                        Duration.ofMinutes(5));
+        echo(a, ECHO, "hello").get(10, TimeUnit.SECONDS);
+
+        try (var plain = new Socket(InetAddress.getLoopbackAddress(), address("b").port())) {
+            SSLSocket silent =
+                    new PeerTls(new PeerIdentity("north", id("a")), credentials)
+                            .handshakeAsClient(plain, address("b"));
+            PeerHandshake.asClient(silent, "");
+            plain.setSoTimeout(30_000);
+
+            int keepAlivesOfAMinute = 60 * FrameHeader.BYTES;
+            assertThat(silent.getInputStream().readNBytes(keepAlivesOfAMinute))
+                    .hasSizeLessThan(keepAlivesOfAMinute);
+        }
+        assertThat(waiting).isNotDone();
+    }
+
+    /**
+     * A virtual thread that waits for a class to initialize keeps its carrier, as in a cold JVM.
+     */
+    @Test
+    void connectsWhileVirtualThreadsPinAllCarriers() throws Exception {
+        try {
+            for (int i = 0; i < 256; i++) {
+                Thread.startVirtualThread(() -> SlowToInitialize.load());
+            }
+            PeerTransport a = start("a", AUTHORITY.sourceFor("north", "a"));
+            start("b", AUTHORITY.sourceFor("north", "b"));
+
+            assertThat(echo(a, ECHO, "hello").get(10, TimeUnit.SECONDS)).isEqualTo("hello");
+        } finally {
+            MAY_INITIALIZE.release();
+        }
+    }
+
+    private static final class SlowToInitialize {
+        static {
+            MAY_INITIALIZE.acquireUninterruptibly();
+        }
+
+        static void load() {}
     }
 
     /** Returns the keepalive timers of the connections that a port has accepted. */

@@ -35,4 +35,28 @@ final class PendingHandshakesTest {
             assertThat(handshakes.tryAcquire(second, attacker)).isTrue();
         }
     }
+
+    @Test
+    void aPeerOutlastsSilentCallersThatKeepReconnecting() throws IOException {
+        var handshakes = new PendingHandshakes(16, _ -> {});
+        List<Socket> silent = new ArrayList<>();
+        Runnable flood =
+                () -> {
+                    for (int i = 0; i < 100; i++) {
+                        var socket = new Socket();
+                        if (handshakes.tryAcquire(
+                                socket, InetAddress.ofLiteral("192.0.2." + i % 8))) {
+                            silent.add(socket);
+                        }
+                    }
+                };
+        try (var peer = new Socket()) {
+            flood.run();
+            assertThat(handshakes.tryAcquire(peer, InetAddress.ofLiteral("10.0.0.1"))).isTrue();
+            flood.run();
+
+            assertThat(peer.isClosed()).isFalse();
+            assertThat(silent).filteredOn(socket -> !socket.isClosed()).hasSize(15);
+        }
+    }
 }
