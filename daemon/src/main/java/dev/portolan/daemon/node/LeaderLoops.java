@@ -246,6 +246,7 @@ final class LeaderLoops implements AutoCloseable {
      * federation's UID.
      */
     private FederationUid initializeFederation() throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + leaderTimeout.toNanos();
         while (true) {
             try {
                 control.awaitReady(leaderTimeout);
@@ -262,7 +263,7 @@ final class LeaderLoops implements AutoCloseable {
                 system.ensureRoles(KindRegistry.federation());
                 return federationUid(control.store());
             } catch (StoreException e) {
-                if (!retryForever || closed) {
+                if (closed || (!retryForever && System.nanoTime() - deadlineNanos >= 0)) {
                     throw e;
                 }
                 LOG.warn(

@@ -1,7 +1,5 @@
 package dev.portolan.control.engines;
 
-import java.security.cert.X509Certificate;
-import dev.portolan.model.control.RevocationList;
 import dev.portolan.control.engines.embedded.RaftAdmin;
 import dev.portolan.control.engines.embedded.RaftCommandLog;
 import dev.portolan.control.engines.embedded.RaftOptions;
@@ -31,6 +29,7 @@ import dev.portolan.model.control.BackupSource;
 import dev.portolan.model.control.ControlCluster;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
+import dev.portolan.model.control.RevocationList;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.resource.Namespace;
@@ -44,6 +43,7 @@ import dev.portolan.model.volume.EpochStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -63,7 +63,7 @@ public final class ControlNode implements AutoCloseable {
 
     private final ControlOptions options;
     private final LocalState localState;
-    private final FileSnapshotStore snapshots;
+
     private final DurableLog log;
     private final CommandProposer proposer;
     private final FeatureLevelReporter levelReporter;
@@ -79,7 +79,7 @@ public final class ControlNode implements AutoCloseable {
         this.options = options;
         this.cipher = new SecretCipher(options.keyFile());
         this.localState = new LocalState(FederationState.empty());
-        this.snapshots =
+        var snapshots =
                 new FileSnapshotStore(
                         options.dataDir().resolve(FileSnapshotStore.DIRECTORY_NAME),
                         SNAPSHOT_FETCH_TIMEOUT);
@@ -89,7 +89,10 @@ public final class ControlNode implements AutoCloseable {
                 switch (log) {
                     case RaftAdmin raftAdmin ->
                             new DynamicControlCluster(
-                                    raftAdmin, () -> revocations(replica.state()), options.electionTimeout(), options.writeTimeout());
+                                    raftAdmin,
+                                    () -> revocations(replica.state()),
+                                    options.electionTimeout(),
+                                    options.writeTimeout());
                     case EtcdCommandLog etcd -> etcd.cluster();
                     default -> new StaticControlCluster(options, log.leadership());
                 };
@@ -133,21 +136,26 @@ public final class ControlNode implements AutoCloseable {
      */
     public static ControlNode start(ControlOptions options, FatalHandler fatalHandler) {
         return new ControlNode(options, fatalHandler);
-}
+    }
 
-private static DurableLog startLog(ControlOptions given, StateMachineReplica replica, FatalHandler fatalHandler) {
-Function<X509Certificate, Optional<String>> refusal = peer -> revocations(replica.state()).refusal(peer, Optional.empty(), given.clock().instant());
-ControlOptions options = given.withCredentials(given.credentials().map(source -> source.refusing(refusal)));
-return switch (options.engine()) {
-case EMBEDDED -> RaftCommandLog.start(raftOptions(options), replica, fatalHandler);
-case ETCD -> EtcdCommandLog.start(options.forEtcd(), replica, fatalHandler);
-case ATOMIX -> AtomixLoader.load().start(options, replica, fatalHandler);
-};
-}
+    private static DurableLog startLog(
+            ControlOptions given, StateMachineReplica replica, FatalHandler fatalHandler) {
+        Function<X509Certificate, Optional<String>> refusal =
+                peer ->
+                        revocations(replica.state())
+                                .refusal(peer, Optional.empty(), given.clock().instant());
+        ControlOptions options =
+                given.withCredentials(given.credentials().map(source -> source.refusing(refusal)));
+        return switch (options.engine()) {
+            case EMBEDDED -> RaftCommandLog.start(raftOptions(options), replica, fatalHandler);
+            case ETCD -> EtcdCommandLog.start(options.forEtcd(), replica, fatalHandler);
+            case ATOMIX -> AtomixLoader.load().start(options, replica, fatalHandler);
+        };
+    }
 
-private static RevocationList revocations(FederationState state) {
-return RevocationList.of(state.get(RevocationList.KEY).map(StoredObject::content));
-}
+    private static RevocationList revocations(FederationState state) {
+        return RevocationList.of(state.get(RevocationList.KEY).map(StoredObject::content));
+    }
 
     private static RaftOptions raftOptions(ControlOptions options) {
         return new RaftOptions(
@@ -225,11 +233,11 @@ return RevocationList.of(state.get(RevocationList.KEY).map(StoredObject::content
     }
 
     /** Applies {@link RevocationList#refusal} to this node's state and clock, without blocking. */
-public Optional<String> certificateRefusal(X509Certificate certificate, Optional<String> user) {
-return revocations(state()).refusal(certificate, user, options.clock().instant());
-}
+    public Optional<String> certificateRefusal(X509Certificate certificate, Optional<String> user) {
+        return revocations(state()).refusal(certificate, user, options.clock().instant());
+    }
 
-/** Returns the object store, which decrypts Secrets. {@link #state} holds them encrypted. */
+    /** Returns the object store, which decrypts Secrets. {@link #state} holds them encrypted. */
     public ResourceStore store() {
         return store;
     }
@@ -313,7 +321,6 @@ return revocations(state()).refusal(certificate, user, options.clock().instant()
         levelReporter.close();
         events.close();
         log.close();
-        snapshots.close();
         localState.close();
     }
 

@@ -113,7 +113,7 @@ class RestoredClusterIT {
             createObjects(node);
             assertThatThrownBy(() -> OfflineBackup.read(directory.resolve("old")))
                     .isInstanceOf(BackupException.class)
-                    .hasMessageContaining("in use by another portoland");
+                    .hasMessageContaining("in use by another node");
             state = SnapshotCodec.encode(node.state());
         }
         OfflineBackup.Recovered recovered = OfflineBackup.read(directory.resolve("old"));

@@ -23,6 +23,12 @@ public final class FeatureLevelReporter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FeatureLevelReporter.class);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
+    /**
+     * Beyond this many reports, those of former nodes are dropped. On etcd, every pod has a new
+     * name.
+     */
+    private static final int MAX_REPORTS = 16;
+
     private final CommandProposer proposer;
     private final Supplier<FederationState> state;
     private final String self;
@@ -66,16 +72,21 @@ public final class FeatureLevelReporter implements AutoCloseable {
         if (!current.reportedLevel(self).equals(Optional.of(supportedLevel))) {
             return Optional.of(new StoreCommand.ReportLevel(self, supportedLevel));
         }
-        if (current.level().includes(supportedLevel)) {
+        boolean hasTooMany = current.reportedLevelCount() > MAX_REPORTS;
+        if (current.level().includes(supportedLevel) && !hasTooMany) {
             return Optional.empty();
         }
         List<String> nodeNames = nodes.get();
         List<FeatureLevel> reports =
                 nodeNames.stream().flatMap(node -> current.reportedLevel(node).stream()).toList();
+        boolean canPrune = hasTooMany && current.reportedLevelCount() > nodeNames.size();
         return reports.stream()
                 .min(FeatureLevel::compareTo)
+                .filter(lowest -> reports.size() == nodeNames.size())
                 .filter(lowest ->
-                        reports.size() == nodeNames.size() && !current.level().includes(lowest))
+                        lowest.equals(current.level())
+                                ? canPrune
+                                : lowest.includes(current.level()))
                 .map(lowest -> new StoreCommand.RaiseLevel(lowest, nodeNames));
     }
 

@@ -163,7 +163,8 @@ public final class FileSnapshotStore implements StateSnapshotStore {
             }
             sleepBeforeRetry();
         }
-        throw new SnapshotException(
+        throw new StoreException(
+                StoreException.Reason.UNAVAILABLE,
                 "the snapshot at index "
                         + minIndex.value()
                         + " is missing from "
@@ -172,7 +173,7 @@ public final class FileSnapshotStore implements StateSnapshotStore {
                         + peers.nodes()
                         + " within "
                         + fetchTimeout.toSeconds()
-                        + " s: start the other nodes, then restart this one");
+                        + " s: check that they run, and that this disk has room");
     }
 
     private Optional<LogIndex> fetch(LogIndex minIndex, SnapshotDirectory files, NodeName node) {

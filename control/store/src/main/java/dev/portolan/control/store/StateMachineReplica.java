@@ -100,4 +100,9 @@ public final class StateMachineReplica implements StateMachine {
     public byte[] handleQuery(byte[] request) {
         return snapshots.handlePeerRequest(request);
     }
+
+    @Override
+    public void stopWriting() {
+        snapshots.close();
+    }
 }

@@ -102,6 +102,18 @@ class FeatureLevelReporterTest {
                 .hasMessageContaining("start a newer version on this node");
     }
 
+    @Test
+    void forgetsReplacedNodesWithoutAnUpgrade() {
+        nodes.forEach(node -> report(node, CURRENT));
+        for (int i = 0; i < 20; i++) {
+            nodes.set(2, "pod-" + i);
+            report("pod-" + i, CURRENT);
+        }
+
+        assertThat(state.reportedLevel("pod-0")).isEmpty();
+        assertThat(nodes).allMatch(node -> state.reportedLevel(node).isPresent());
+    }
+
     /** Applies the commands of a node's reporter until it has none. */
     private void report(String node, FeatureLevel supported) {
         FeatureLevelReporter reporter = reporter(node, supported);

@@ -49,6 +49,7 @@ public final class AtomixCommandLog implements DurableLog {
     private final DirectoryLock lock;
     private final DurableIndexFile durableIndex;
     private final PeerTransport transport;
+    private final StateMachine state;
     private final AtomixServer node;
     private final RaftContext raft;
     private final AtomixLeaderTracker leaderTracker;
@@ -69,6 +70,7 @@ public final class AtomixCommandLog implements DurableLog {
         this.lock = lock;
         this.durableIndex = durableIndex;
         this.transport = transport;
+        this.state = state;
         this.node =
                 new AtomixServer(
                         options, transport, durableIndex, state, appliedIndex, fatalHandler);
@@ -190,6 +192,7 @@ public final class AtomixCommandLog implements DurableLog {
         appliedIndex.close();
         transport.close();
         node.close(leaderTracker::stop);
+        state.stopWriting();
         try (lock;
                 durableIndex) {
             LOG.debug("log=closed confirmed={}", durableIndex.index());

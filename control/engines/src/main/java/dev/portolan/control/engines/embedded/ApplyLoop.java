@@ -9,6 +9,7 @@ import dev.portolan.control.raft.disk.FatalHandler;
 import dev.portolan.control.store.log.LogIndex;
 import dev.portolan.control.store.log.StateMachine;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.StoreException;
 
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -18,8 +19,8 @@ import java.util.function.Consumer;
 
 /**
  * The thread that applies committed entries to the state machine and takes snapshots. It is
- * separate from the Raft thread so that a slow command does not delay heartbeats. Any failure stops
- * the process.
+ * separate from the Raft thread so that a slow command does not delay heartbeats. Any failure,
+ * except to fetch a snapshot, stops the process.
  */
 final class ApplyLoop implements AutoCloseable {
     /** The limit on queued entries. Further committed entries wait in the journal. */
@@ -120,10 +121,15 @@ final class ApplyLoop implements AutoCloseable {
     }
 
     /** Queues a restore from a snapshot. The callback runs on the apply thread. */
-    void restore(RaftSnapshot snapshot, Runnable onRestored) {
+    void restore(RaftSnapshot snapshot, Consumer<RaftLoopEvent> onOutcome) {
         tasks.add(() -> {
-            restore(snapshot);
-            onRestored.run();
+            try {
+                restore(snapshot);
+                onOutcome.accept(new RaftLoopEvent.SnapshotInstalled());
+            } catch (StoreException e) {
+                onOutcome.accept(
+                        new RaftLoopEvent.SnapshotUnavailable(String.valueOf(e.getMessage())));
+            }
         });
     }
 
@@ -194,11 +200,14 @@ final class ApplyLoop implements AutoCloseable {
     }
 
     private void restore(RaftSnapshot snapshot) {
+        restoredIndex =
+                stateMachine
+                        .restore(new LogIndex(snapshot.lastIncluded().index()), snapshot.data())
+                        .value();
         lastApplied = snapshot.lastIncluded();
         snapshotIndex = lastApplied.index();
         membership = snapshot.membership();
-        restoredIndex =
-                stateMachine.restore(new LogIndex(lastApplied.index()), snapshot.data()).value();
+
         applied.advance(lastApplied.index());
         bytesSinceSnapshot = 0;
     }

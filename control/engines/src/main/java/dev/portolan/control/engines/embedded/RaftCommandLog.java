@@ -323,6 +323,7 @@ public final class RaftCommandLog implements DurableLog, RaftAdmin {
             LOG.warn("snapshot=abandoned cause=\"the write did not stop in time\"");
         }
         transport.close();
+        stateMachine.stopWriting();
         try {
             directory.close();
         } catch (IOException e) {

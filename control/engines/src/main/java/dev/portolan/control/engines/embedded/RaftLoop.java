@@ -26,9 +26,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -40,12 +37,6 @@ import java.util.function.LongSupplier;
  */
 final class RaftLoop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLoop.class);
-
-    /**
-     * When the queue is full, peer messages are dropped, which Raft tolerates, and client requests
-     * are rejected.
-     */
-    private static final int QUEUE_CAPACITY = 16_384;
 
     private static final int MAX_BATCH_EVENTS = 1_024;
 
@@ -78,7 +69,10 @@ final class RaftLoop implements AutoCloseable {
     private final SlowDiskMonitor diskMonitor;
     private final LongSupplier clock;
     private final FatalHandler fatalHandler;
-    private final BlockingQueue<RaftLoopEvent> events = new LinkedBlockingQueue<>(QUEUE_CAPACITY);
+
+    /** When it is full, peer messages are dropped, which Raft tolerates, and clients retry. */
+    private final RaftEventQueue events = new RaftEventQueue();
+
     private final Thread thread = new Thread(this::run, "raft");
     private volatile boolean closed;
 
@@ -169,7 +163,7 @@ final class RaftLoop implements AutoCloseable {
     /** Queues an event that must not be dropped, blocking while the queue is full. */
     void put(RaftLoopEvent event) {
         try {
-            while (!closed && !events.offer(event, WAIT_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
+            while (!closed && !events.offer(event, WAIT_TIMEOUT_MILLIS)) {
                 LOG.warn("node={} waiting={} cause=\"the disk is slow\"", self, events.size());
             }
         } catch (InterruptedException e) {
@@ -207,14 +201,7 @@ final class RaftLoop implements AutoCloseable {
             // Replay the entries known to be committed without waiting for a leader.
             processReady();
             while (!closed) {
-                RaftLoopEvent first =
-                        events.poll(
-                                Math.max(0, raft.nextDeadline() - clock.getAsLong()),
-                                TimeUnit.NANOSECONDS);
-                if (first != null) {
-                    batch.add(first);
-                    events.drainTo(batch, MAX_BATCH_EVENTS - 1);
-                }
+                events.drainTo(batch, MAX_BATCH_EVENTS, raft.nextDeadline() - clock.getAsLong());
                 long now = clock.getAsLong();
                 LastHeartbeat heartbeat = lastHeartbeat;
                 if (heartbeat != null) {
@@ -253,6 +240,11 @@ final class RaftLoop implements AutoCloseable {
                 installing = false;
                 raft.onSnapshotInstalled(now);
                 dispatchedIndex = raft.commitIndex();
+            }
+            case RaftLoopEvent.SnapshotUnavailable unavailable -> {
+                LOG.warn("event=snapshot-unavailable reason=\"{}\"", unavailable.reason());
+                installing = false;
+                raft.onSnapshotFailed();
             }
             case RaftLoopEvent.SnapshotSaved saved -> {
                 journal.compact(saved.snapshot());
@@ -362,7 +354,7 @@ final class RaftLoop implements AutoCloseable {
         raft.pendingSnapshot()
                 .ifPresent(snapshot -> {
                     installing = true;
-                    applyLoop.restore(snapshot, () -> put(new RaftLoopEvent.SnapshotInstalled()));
+                    applyLoop.restore(snapshot, this::put);
                 });
         while (!installing && dispatchedIndex < raft.commitIndex() && applyLoop.hasCapacity()) {
             List<LogEntry> entries = journal.read(dispatchedIndex + 1, APPLY_BATCH_BYTES);

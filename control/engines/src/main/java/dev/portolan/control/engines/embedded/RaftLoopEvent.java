@@ -55,6 +55,9 @@ sealed interface RaftLoopEvent {
     /** The state machine has been restored from the leader's snapshot. */
     record SnapshotInstalled() implements RaftLoopEvent {}
 
+    /** No peer has supplied the leader's snapshot. The state is unchanged. */
+    record SnapshotUnavailable(String reason) implements RaftLoopEvent {}
+
     /** A snapshot taken on this node is durable. */
     record SnapshotSaved(RaftSnapshot snapshot) implements RaftLoopEvent {}
 

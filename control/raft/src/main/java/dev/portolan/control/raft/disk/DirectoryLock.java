@@ -63,7 +63,7 @@ public final class DirectoryLock implements AutoCloseable {
     private static IllegalStateException inUse(Path directory) {
         return new IllegalStateException(
                 directory
-                        + " is in use by another portoland; stop it or give this one"
-                        + " another --data-dir");
+                        + " is in use by another node; stop it or give this one"
+                        + " another data directory");
     }
 }

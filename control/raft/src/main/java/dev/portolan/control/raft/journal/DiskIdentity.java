@@ -41,7 +41,7 @@ record DiskIdentity(String cluster, NodeName node, long disk) {
         DiskIdentity stored = read(disk);
         if (!stored.cluster.equals(cluster) || !stored.node.equals(node)) {
             throw new IllegalStateException(
-                    "%s belongs to %s, this is %s: give this node another --data-dir"
+                    "%s belongs to %s, this is %s: give this node another data directory"
                             .formatted(
                                     disk.describe(""), stored, new DiskIdentity(cluster, node, 0)));
         }

@@ -83,7 +83,7 @@ public final class NodeDirectory implements AutoCloseable {
             CloseableStack resources)
             throws IOException {
         if (Files.exists(path) && !Files.isDirectory(path)) {
-            throw new IllegalStateException(path + " is a file: --data-dir must be a directory");
+            throw new IllegalStateException(path + " is a file, not a data directory");
         }
         LocalDisk directory = LocalDisk.at(path);
         if (!Files.isReadable(path) || !Files.isWritable(path)) {
@@ -142,7 +142,7 @@ public final class NodeDirectory implements AutoCloseable {
     private static String describeOpenFailure(Path path, IOException cause) {
         return cause instanceof AccessDeniedException denied
                 ? denied.getFile()
-                        + " is not readable and writable by this user: run portoland as the owner"
+                        + " is not readable and writable by this user: run the node as the owner"
                         + " of "
                         + path
                         + ", or change its owner"
@@ -150,7 +150,7 @@ public final class NodeDirectory implements AutoCloseable {
                         + " cannot be opened ("
                         + cause.getMessage()
                         + "): check that the disk is healthy and has free space, or use another"
-                        + " --data-dir";
+                        + " data directory";
     }
 
     /** Returns the disk ID, which changes only if the directory is lost and recreated. Never 0. */

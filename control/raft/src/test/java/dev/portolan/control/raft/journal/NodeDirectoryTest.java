@@ -121,7 +121,10 @@ class NodeDirectoryTest {
                                 dataDir(), cluster, new NodeName(node), new Random(), this::stop))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessage(
-                        dataDir() + " " + expectedMessage + ": give this node another --data-dir");
+                        dataDir()
+                                + " "
+                                + expectedMessage
+                                + ": give this node another data directory");
     }
 
     /** Columns: the file, the damage done to it, and the expected error. */
@@ -189,7 +192,7 @@ class NodeDirectoryTest {
     void rejectsDirectoryInUse() throws IOException {
         try (NodeDirectory directory = open()) {
             assertThat(directory.journal().last()).isEqualTo(LogPosition.START);
-            assertOpenFails("is in use by another portoland");
+            assertOpenFails("is in use by another node");
         }
         open().close();
     }
@@ -197,7 +200,7 @@ class NodeDirectoryTest {
     @Test
     void rejectsRegularFileAsDataDirectory() throws IOException {
         Files.createFile(dataDir());
-        assertOpenFails(dataDir() + " is a file: --data-dir must be a directory");
+        assertOpenFails(dataDir() + " is a file, not a data directory");
     }
 
     @Test
@@ -219,8 +222,7 @@ class NodeDirectoryTest {
         var before = Files.getPosixFilePermissions(locked);
         Files.setPosixFilePermissions(locked, PosixFilePermissions.fromString(permissions));
         try {
-            assertOpenFails(
-                    "is not readable and writable by this user: run portoland as the owner");
+            assertOpenFails("is not readable and writable by this user: run the node as the owner");
         } finally {
             Files.setPosixFilePermissions(locked, before);
         }

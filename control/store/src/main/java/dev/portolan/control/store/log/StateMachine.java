@@ -34,6 +34,8 @@ public interface StateMachine {
      *
      * @param index the last index included in the snapshot
      * @return the last index included in the restored state, at least {@code index}
+     * @throws dev.portolan.model.resource.StoreException if no peer supplies the data; the state is
+     *     then unchanged, and the log may try again
      */
     LogIndex restore(LogIndex index, byte[] snapshot);
 
@@ -47,4 +49,7 @@ public interface StateMachine {
     default byte[] handleQuery(byte[] request) {
         throw new UnsupportedOperationException("this state machine does not support queries");
     }
+
+    /** Stops all background writes. The log calls this before it unlocks the data directory. */
+    default void stopWriting() {}
 }

@@ -170,6 +170,11 @@ public final class FederationState implements StoreState {
         return config.reports().get(node);
     }
 
+    /** Returns the number of nodes, including former ones, whose level is recorded. */
+    public int reportedLevelCount() {
+        return config.reports().size();
+    }
+
     public RetentionLimits limits() {
         return config.limits();
     }

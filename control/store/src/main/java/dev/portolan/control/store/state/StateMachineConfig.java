@@ -34,11 +34,11 @@ record StateMachineConfig(
     }
 
     /**
-     * Returns a copy at the requested level if that level is higher and all listed nodes support
+     * Returns a copy at the requested level if that level is not lower and all listed nodes support
      * it, dropping the reports of other nodes. Otherwise returns this.
      */
     StateMachineConfig with(StoreCommand.RaiseLevel raise) {
-        if (level.includes(raise.level()) || !allSupport(raise.level(), raise.nodes())) {
+        if (!raise.level().includes(level) || !allSupport(raise.level(), raise.nodes())) {
             return this;
         }
         PersistentSortedMap<String, FeatureLevel> currentReports = PersistentSortedMap.empty();

@@ -101,7 +101,8 @@ public sealed interface StoreCommand {
     record ReportLevel(String node, FeatureLevel level) implements StoreCommand {}
 
     /**
-     * Activates a higher feature level if every node has reported support for it.
+     * Activates a higher feature level if every node has reported support for it, and drops the
+     * reports of former nodes. At the active level, it only drops those.
      *
      * @param nodes the names of all control nodes
      */
