@@ -18,7 +18,9 @@ import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -46,6 +48,9 @@ final class ClusterInformers implements AutoCloseable {
     private final AtomicInteger unsyncedCount;
     private final Thread startupThread;
     private volatile boolean closed;
+
+    /** The latest store of each type. Owned by the startup thread. */
+    private final Map<ResourceType, ForwardingItemStore> stores = new HashMap<>();
 
     private ClusterInformers(KubernetesClient client, WatchRequest request, Listener listener) {
         this.client = client;
@@ -110,8 +115,15 @@ final class ClusterInformers implements AutoCloseable {
                         .runnableInformer(0);
         informer.removeNamespaceIndex()
                 .itemStore(
-                        new ForwardingItemStore(
-                                type, listener, client.getKubernetesSerialization()));
+                        stores.compute(
+                                type,
+                                (_, other) ->
+                                        other == null
+                                                ? new ForwardingItemStore(
+                                                        type,
+                                                        listener,
+                                                        client.getKubernetesSerialization())
+                                                : other.sibling()));
         informer.exceptionHandler((_, failure) -> {
             if (!closed) {
                 onWatchFailure(kind, failure);

@@ -12,8 +12,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 /**
@@ -26,30 +29,61 @@ import java.util.stream.Stream;
 final class ForwardingItemStore extends NameOnlyItemStore {
     private static final Logger log = LoggerFactory.getLogger(ForwardingItemStore.class);
 
+    /** The resource versions of one type are rising decimal numbers (KEP-5504). */
+    private static final Comparator<String> OLDEST_FIRST =
+            Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
+
     private final KubernetesSource.Listener listener;
     private final KubernetesSerialization serialization;
     private final Map<String, String> versions = new ConcurrentHashMap<>();
+
+    /**
+     * The versions of all stores that feed this type to the listener. Also the lock for changes.
+     */
+    private final List<Map<String, String>> allVersions;
 
     ForwardingItemStore(
             ResourceType type,
             KubernetesSource.Listener listener,
             KubernetesSerialization serialization) {
+        this(type, listener, serialization, new CopyOnWriteArrayList<>());
+    }
+
+    private ForwardingItemStore(
+            ResourceType type,
+            KubernetesSource.Listener listener,
+            KubernetesSerialization serialization,
+            List<Map<String, String>> allVersions) {
         super(type);
+        this.allVersions = allVersions;
+        allVersions.add(versions);
         this.listener = listener;
         this.serialization = serialization;
+    }
+
+    /**
+     * Returns a store for a second watch of the same type. The listener has the newest version of
+     * each object that either watch selects.
+     */
+    ForwardingItemStore sibling() {
+        return new ForwardingItemStore(type, listener, serialization, allVersions);
     }
 
     /** Returns the object as its own predecessor, so that the informer queues no event. */
     @Override
     public GenericKubernetesResource put(String key, GenericKubernetesResource object) {
         String version = String.valueOf(object.getMetadata().getResourceVersion());
-        if (!version.equals(versions.put(key, version))) {
-            object.getMetadata().setManagedFields(null); // large, and unused by DNS
-            try {
-                listener.onUpsert(type, Document.parse(serialization.asJson(object)));
-            } catch (RuntimeException e) {
-                // One unreadable object must not fail the list for all namespaces.
-                log.warn("event=dns-kubernetes-object-ignored type={} key={}", type, key, e);
+        synchronized (allVersions) {
+            if (!version.equals(versions.put(key, version))
+                    && heldVersions(key)
+                            .noneMatch(held -> OLDEST_FIRST.compare(held, version) > 0)) {
+                object.getMetadata().setManagedFields(null); // large, and unused by DNS
+                try {
+                    listener.onUpsert(type, Document.parse(serialization.asJson(object)));
+                } catch (RuntimeException e) {
+                    // One unreadable object must not fail the list for all namespaces.
+                    log.warn("event=dns-kubernetes-object-ignored type={} key={}", type, key, e);
+                }
             }
         }
         return object;
@@ -58,10 +92,16 @@ final class ForwardingItemStore extends NameOnlyItemStore {
     /** Returns null, so that the informer queues no event. */
     @Override
     public @Nullable GenericKubernetesResource remove(String key) {
-        if (versions.remove(key) != null) {
-            listener.onDelete(parseKey(key));
+        synchronized (allVersions) {
+            if (versions.remove(key) != null && heldVersions(key).findAny().isEmpty()) {
+                listener.onDelete(parseKey(key));
+            }
         }
         return null;
+    }
+
+    private Stream<String> heldVersions(String key) {
+        return allVersions.stream().flatMap(held -> Stream.ofNullable(held.get(key)));
     }
 
     @Override

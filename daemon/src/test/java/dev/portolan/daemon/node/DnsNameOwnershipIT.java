@@ -61,6 +61,9 @@ final class DnsNameOwnershipIT {
     @BeforeEach
     void delegateZones() {
         delegate("shared.org", "*");
+        delegate("shared.org", "a");
+        delegate("shared.org", "b");
+        delegate("open.org", "*");
         delegate("a.org", "a");
         delegate("b.teams.a.org", "b");
         delegate("local", "a");
@@ -92,6 +95,8 @@ final class DnsNameOwnershipIT {
                     b | _acme-challenge.www.shared.org TXT x   | belongs to namespace a
                     b | _dmarc.shared.org TXT x                | belongs to namespace a
                     a | _acme-challenge.shared.org TXT x       | yields a certificate
+                    a | open.org MX 1 mail.org                 | can prove control of open.org
+                    a | _dmarc.open.org TXT x                  | can prove control of open.org
                     b | *.shared.org A 192.0.2.2               | which namespaces share
                     a | shared.org DNAME x.org                 | which namespaces share
                     a | teams.a.org ns x.org                   | would hide a delegated zone
@@ -277,7 +282,7 @@ final class DnsNameOwnershipIT {
                 object(
                         "ZoneDelegation",
                         "",
-                        zone,
+                        zone + "." + namespace.replace("*", "all"),
                         Map.of("zone", zone, "namespaces", List.of(namespace))));
     }
 

@@ -21,12 +21,20 @@ final class DelegatedZones {
     private final Map<String, Set<String>> namespacesByZone = new HashMap<>();
     private final Set<String> zoneAncestors = new HashSet<>();
 
+    /** The namespaces that have a delegation of a zone to themselves. */
+    private final Map<String, Set<String>> apexNamespacesByZone = new HashMap<>();
+
     DelegatedZones(Collection<ZoneDelegation> delegations) {
         for (ZoneDelegation delegation : delegations) {
             namespacesByZone
                     .computeIfAbsent(delegation.spec().zone(), _ -> new HashSet<>())
                     .addAll(delegation.spec().namespaces());
             addAncestors(delegation.spec().zone(), zoneAncestors);
+            if (delegation.spec().namespaces().size() == 1) {
+                apexNamespacesByZone
+                        .computeIfAbsent(delegation.spec().zone(), _ -> new HashSet<>())
+                        .addAll(delegation.spec().namespaces());
+            }
         }
         RESERVED.forEach(zone -> addAncestors(zone, zoneAncestors));
     }
@@ -70,6 +78,13 @@ final class DelegatedZones {
             return Optional.of(
                     "%s would cover all of %s, which namespaces share; use a name further down"
                             .formatted(name, zone));
+        }
+        if (isShared
+                && branchOf(name).equals(zone)
+                && !apexNamespacesByZone.getOrDefault(zone, Set.of()).contains(namespace)) {
+            return Optional.of(
+                    "%s can prove control of %s, which namespaces share; ask an administrator for a ZoneDelegation that names only %s"
+                            .formatted(name, zone, namespace));
         }
         return Optional.empty();
     }

@@ -130,6 +130,13 @@ public final class ClusterIndex {
         return findAll(EndpointSlice.class, indexType, name);
     }
 
+    /** Returns the part of {@link #endpoints} that can have a DNS label. */
+    List<EndpointSlice> endpointsWithLabel(ServiceName name, boolean imported, String label) {
+        IndexType indexType = imported ? IndexType.IMPORTED_ENDPOINTS : IndexType.ENDPOINTS;
+        IndexBucket slices = byIndexKey.get(new ClusterIndexKey(indexType, name)).getOrNull();
+        return slices == null ? List.of() : EndpointsByLabel.find(slices, label);
+    }
+
     List<Service> servicesWithClusterIp(InetAddress address) {
         return findAll(Service.class, IndexType.CLUSTER_ADDRESS, address);
     }

@@ -148,7 +148,11 @@ record ClusterNameLookup(ClusterDnsSettings settings, ClusterIndex index) {
             ClusterQueryName queryName, ServiceName name, boolean clusterSet) {
         List<Target> inZone = new ArrayList<>();
         List<Target> outOfZone = new ArrayList<>();
-        for (EndpointSlice slice : index.endpoints(name, clusterSet)) {
+        List<EndpointSlice> slices =
+                queryName.endpoint().isEmpty()
+                        ? index.endpoints(name, clusterSet)
+                        : index.endpointsWithLabel(name, clusterSet, queryName.endpoint());
+        for (EndpointSlice slice : slices) {
             String cluster = clusterSet ? slice.cluster() : "";
             List<ServicePort> ports = new ArrayList<>(slice.ports());
             ports.removeIf(port -> !matchesPort(queryName, port));

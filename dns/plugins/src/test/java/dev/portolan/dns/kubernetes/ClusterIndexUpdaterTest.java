@@ -138,6 +138,22 @@ class ClusterIndexUpdaterTest {
         }
     }
 
+    @Test
+    void theIndexOfEndpointLabelsLastsUntilItsServiceChanges() {
+        var name = ServiceName.of("shop", "web-1");
+        updater.onSynced();
+        slice("a", 1, 10).publishTo(updater);
+        slice("b", 1, 20).publishTo(updater);
+        List<EndpointSlice> found = updater.index().endpointsWithLabel(name, false, "10-1-0-21");
+        assertThat(found).flatExtracting(EndpointSlice::endpoints).hasSize(1);
+
+        slice("other", 2, 20).publishTo(updater);
+        assertThat(updater.index().endpointsWithLabel(name, false, "10-1-0-21")).isSameAs(found);
+
+        slice("b", 1, 30).publishTo(updater);
+        assertThat(updater.index().endpointsWithLabel(name, false, "10-1-0-21")).isEmpty();
+    }
+
     private static ClusterDnsFixture service(String name, String address) {
         return new ClusterDnsFixture()
                 .object("Service", "shop/" + name, "{spec:{clusterIPs:['%s']}}".formatted(address));

@@ -2,10 +2,14 @@ package dev.portolan.dns.server;
 
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.net.SocketAddress;
 
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /**
  * The open connections of an HTTP listener. Enforces the connection limit and the read and idle
@@ -50,13 +54,17 @@ final class HttpConnectionTracker {
 
     /**
      * Registers a connection. At the limit, evicts the oldest connection that has not completed a
-     * request.
+     * request, or else one of an address that has more than its share.
      *
      * @param maxConnections the limit; 0 for none
      * @return false if the caller must close the new connection
      */
     boolean tryAdd(HttpConnection connection, int maxConnections) {
-        boolean accepted = maxConnections == 0 || open.size() < maxConnections || evictUnused();
+        boolean accepted =
+                maxConnections == 0
+                        || open.size() < maxConnections
+                        || evictUnused()
+                        || evictFromBusierAddress(addressOf(connection));
         if (accepted) {
             open.put(connection, new ConnectionState());
         }
@@ -106,5 +114,26 @@ final class HttpConnectionTracker {
         open.remove(oldest);
         oldest.close();
         return true;
+    }
+
+    private boolean evictFromBusierAddress(String newcomer) {
+        Map<String, List<HttpConnection>> byAddress =
+                open.keySet().stream()
+                        .collect(Collectors.groupingBy(HttpConnectionTracker::addressOf));
+        List<HttpConnection> busiest =
+                byAddress.values().stream()
+                        .max(Comparator.comparingInt(List::size))
+                        .orElse(List.of());
+        if (busiest.size() <= byAddress.getOrDefault(newcomer, List.of()).size() + 1) {
+            return false;
+        }
+        open.remove(busiest.getFirst());
+        busiest.getFirst().close();
+        return true;
+    }
+
+    private static String addressOf(HttpConnection connection) {
+        SocketAddress address = connection.remoteAddress();
+        return address == null ? "" : address.hostAddress();
     }
 }

@@ -24,6 +24,16 @@ class BlockingQueryLimiterTest {
         assertThat(flood(busy)).isEqualTo(1);
     }
 
+    @Test
+    void aFloodFromSeveralAddressesLeavesPermitsForOthers() {
+        var large = new BlockingQueryLimiter(2048);
+        for (int host = 0; host < 30; host++) {
+            InetAddress client = InetAddress.ofLiteral("192.0.2." + host);
+            assertThat(IntStream.range(0, 2048).filter(_ -> large.tryAcquire(client)).count())
+                    .isGreaterThanOrEqualTo(4);
+        }
+    }
+
     private long flood(InetAddress client) {
         return IntStream.range(0, 100).filter(_ -> limiter.tryAcquire(client)).count();
     }

@@ -13,6 +13,8 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -27,6 +29,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Tests DNS over HTTP in plaintext, as used behind a proxy that terminates TLS. */
@@ -109,6 +112,25 @@ class HttpListenerIT {
             assertThat(send(client).statusCode())
                     .as("the connection is still usable")
                     .isEqualTo(200);
+        } finally {
+            listener.close();
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void oneAddressCannotKeepAllConnections() throws Exception {
+        listener.applyOptions(ListenerOptions.DEFAULT.withHttps(new HttpLimits(2, 100)));
+        try (HttpClient first = client(HttpClient.Version.HTTP_1_1);
+                HttpClient second = client(HttpClient.Version.HTTP_1_1);
+                HttpClient other =
+                        HttpClient.newBuilder()
+                                .version(HttpClient.Version.HTTP_1_1)
+                                .localAddress(InetAddress.ofLiteral("127.0.0.2"))
+                                .build()) {
+            for (HttpClient client : List.of(first, second, other)) {
+                assertThat(send(client).statusCode()).isEqualTo(200);
+            }
         } finally {
             listener.close();
         }

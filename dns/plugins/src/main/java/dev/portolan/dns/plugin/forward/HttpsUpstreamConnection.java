@@ -27,31 +27,29 @@ final class HttpsUpstreamConnection implements UpstreamConnection {
     private static final int MAX_MESSAGE_BYTES = 65_535;
 
     private final Socket socket;
-    private final DeadlineInputStream deadlineInput;
     private final String host;
     private final boolean usePost;
     private final InputStream input;
     private final OutputStream output;
 
     /**
-     * Takes ownership of a connected socket.
+     * Takes ownership of a socket from {@link UpstreamDialer}.
      *
      * @param host the name or address for the Host header
      * @param usePost whether to use POST instead of GET
      */
     HttpsUpstreamConnection(Socket socket, String host, boolean usePost) throws IOException {
         this.socket = socket;
-        this.deadlineInput = new DeadlineInputStream(socket);
         this.host = host.contains(":") ? "[" + host + "]" : host;
         this.usePost = usePost;
-        this.input = new BufferedInputStream(deadlineInput);
+        this.input = new BufferedInputStream(socket.getInputStream());
         this.output = socket.getOutputStream();
     }
 
     @Override
     public Reply exchange(UpstreamQuery upstreamQuery, Duration timeout, String source)
             throws IOException {
-        deadlineInput.expireIn(timeout);
+        socket.setSoTimeout((int) timeout.toMillis());
         var request = new ByteArrayOutputStream();
         request.writeBytes(requestHead(upstreamQuery.bytes()).getBytes(StandardCharsets.US_ASCII));
         if (usePost) {

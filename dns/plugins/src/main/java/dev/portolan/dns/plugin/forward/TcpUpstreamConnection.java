@@ -16,22 +16,20 @@ import java.time.Duration;
  */
 final class TcpUpstreamConnection implements UpstreamConnection {
     private final Socket socket;
-    private final DeadlineInputStream deadlineInput;
     private final DataInputStream input;
     private final OutputStream output;
 
-    /** Takes ownership of a connected socket. */
+    /** Takes ownership of a socket from {@link UpstreamDialer}. */
     TcpUpstreamConnection(Socket socket) throws IOException {
         this.socket = socket;
-        this.deadlineInput = new DeadlineInputStream(socket);
-        this.input = new DataInputStream(new BufferedInputStream(deadlineInput));
+        this.input = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
         this.output = socket.getOutputStream();
     }
 
     @Override
     public Reply exchange(UpstreamQuery upstreamQuery, Duration timeout, String source)
             throws IOException {
-        deadlineInput.expireIn(timeout);
+        socket.setSoTimeout((int) timeout.toMillis());
         byte[] bytes = upstreamQuery.bytes();
         output.write(
                 ByteBuffer.allocate(2 + bytes.length)

@@ -19,11 +19,12 @@ record UpstreamDialer(InetSocketAddress localAddress, Optional<SSLSocketFactory>
     /**
      * Connects to an upstream and, if its protocol needs TLS, completes the handshake.
      *
-     * @param timeout the timeout for connecting and for each later read
+     * @param timeout the timeout for connecting and then for the whole handshake
+     * @return a {@link DeadlineSocket}, or a TLS socket on top of one
      * @throws IOException if connecting or certificate verification fails
      */
     Socket dial(UpstreamAddress upstream, Duration timeout) throws IOException {
-        var socket = new Socket();
+        var socket = new DeadlineSocket();
         try {
             socket.bind(localAddress);
             socket.connect(upstream.socketAddress(), (int) timeout.toMillis());

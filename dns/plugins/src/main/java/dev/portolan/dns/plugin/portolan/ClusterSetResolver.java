@@ -13,6 +13,7 @@ import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
 import dev.portolan.dns.wire.ResponseCode;
 import dev.portolan.dns.zone.AnswerRules;
+import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.ServicePort;
 
 import java.util.ArrayList;
@@ -44,6 +45,9 @@ final class ClusterSetResolver {
 
     /** The limit on endpoints times ports, three times as many records as fit into a message. */
     private static final int MAX_SRV_RECORDS = 10_000;
+
+    /** The cache's key for the endpoint names of a service, which depend on no slot. */
+    private static final int ENDPOINTS_SLOT = -1;
 
     /** The query types that Submariner's Lighthouse supports. All others get NOTIMP. */
     private static final Set<Integer> LIGHTHOUSE_TYPES =
@@ -190,7 +194,8 @@ final class ClusterSetResolver {
         return settings.servesEndpoints()
                 && service.exporters().stream()
                         .filter(exporter -> exporter.cluster().value().equals(first))
-                        .anyMatch(exporter -> !ServiceCatalog.readyEndpoints(exporter).isEmpty());
+                        .anyMatch(exporter ->
+                                exporter.endpoints().stream().anyMatch(ServiceEndpoint::ready));
     }
 
     /**
@@ -246,16 +251,26 @@ final class ClusterSetResolver {
         }
         int slot = isRandomized() ? random.nextInt(RoutingPreference.LAST_SLOT + 1) : 0;
         Optional<ResolvedService> records =
-                selection.get().spansAllMembers()
-                        ? cache.getOrCompute(
-                                name,
-                                client,
-                                slot,
-                                catalog,
-                                () ->
-                                        resolveRecords(name, client, slot)
-                                                .map(ResolvedService::withoutExporters))
-                        : resolveRecords(name, client, slot);
+                switch (selection.get()) {
+                    case ServiceSubset.All _, ServiceSubset.Port _ ->
+                            cache.getOrCompute(
+                                    name,
+                                    client,
+                                    slot,
+                                    catalog,
+                                    () ->
+                                            resolveRecords(name, client, slot)
+                                                    .map(ResolvedService::withoutExporters));
+                    case ServiceSubset.SingleEndpoint _ ->
+                            cache.getOrCompute(
+                                    name,
+                                    ClientLocation.anywhere(),
+                                    ENDPOINTS_SLOT,
+                                    catalog,
+                                    () -> resolveEndpoints(name));
+                    case ServiceSubset.SingleMember _, ServiceSubset.MemberPort _ ->
+                            resolveRecords(name, client, slot);
+                };
         if (records.isEmpty()) {
             return replies.nxDomain(query, zone);
         }
@@ -277,8 +292,7 @@ final class ClusterSetResolver {
         return switch (serviceSubset) {
             case ServiceSubset.All _ -> records;
             case ServiceSubset.Port port -> selectPort(port, records);
-            case ServiceSubset.SingleEndpoint chosen ->
-                    records.withEndpoint(chosen.label(), chosen.member());
+            case ServiceSubset.SingleEndpoint chosen -> records.withEndpoint(chosen);
             case ServiceSubset.SingleMember chosen -> records.withMember(chosen.member());
             case ServiceSubset.MemberPort chosen ->
                     selectPort(chosen.port(), records.withMember(chosen.member()));
@@ -304,6 +318,12 @@ final class ClusterSetResolver {
                                 ? records.forLighthouse()
                                 : records)
                 .map(records -> records.limitPerFamily(settings.answerOptions().maxAnswers()));
+    }
+
+    /** Returns the records of all endpoint names, which are the same for every client. */
+    Optional<ResolvedService> resolveEndpoints(ServiceName name) {
+        return resolveRecords(name, ClientLocation.anywhere(), 0)
+                .map(ResolvedService::indexEndpoints);
     }
 
     private RoutingPreference preference(int slot) {

@@ -1,5 +1,7 @@
 package dev.portolan.dns.plugin.portolan;
 
+import com.google.common.cache.CacheBuilder;
+
 import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.plugin.Request;
@@ -11,8 +13,8 @@ import dev.portolan.dns.zone.Zone;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Serves AXFR and IXFR for cluster set zones. Each secondary receives the zone as clients at its
@@ -20,8 +22,18 @@ import java.util.concurrent.ConcurrentHashMap;
  * incremental. Thread-safe.
  */
 final class ClusterSetTransfers {
+    /** A secondary whose view has been evicted gets a full transfer. */
+    private static final int MAX_VIEWS = 64;
+
+    private static final Duration MAX_IDLE = Duration.ofDays(1);
+
     private final ZoneTransferResponder replies;
-    private final Map<View, Zone> zonesByView = new ConcurrentHashMap<>();
+    private final Map<View, Zone> zonesByView =
+            CacheBuilder.newBuilder()
+                    .maximumSize(MAX_VIEWS)
+                    .expireAfterAccess(MAX_IDLE)
+                    .<View, Zone>build()
+                    .asMap();
 
     private record View(DomainName zone, ClientLocation client) {}
 
@@ -39,11 +51,12 @@ final class ClusterSetTransfers {
             return resolver.answer(
                     request.query().withQuestion(zone, RecordType.SOA), zone, client);
         }
-        return replies.respond(
-                request,
-                zonesByView.compute(
-                        new View(zone, client),
-                        (view, previous) -> refresh(view, previous, resolver)));
+        return replies.respond(request, currentZone(zone, resolver, client));
+    }
+
+    Zone currentZone(DomainName zone, ClusterSetResolver resolver, ClientLocation client) {
+        return zonesByView.compute(
+                new View(zone, client), (view, previous) -> refresh(view, previous, resolver));
     }
 
     private static Zone refresh(View view, @Nullable Zone previous, ClusterSetResolver resolver) {

@@ -24,6 +24,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -118,15 +119,15 @@ record ClusterSetZoneBuilder(
      */
     private void addEndpoints(
             ImportedService service, DomainName owner, List<ResourceRecord> records) {
-        Map<ServiceSubset.SingleEndpoint, ResolvedService> index =
-                resolver.resolveRecords(service.name(), client, 0)
-                        .map(ResolvedService::byEndpoint)
-                        .orElse(Map.of());
+        Optional<ResolvedService> index = resolver.resolveEndpoints(service.name());
         for (DomainName name : endpointNames(service, owner)) {
             for (int type : List.of(RecordType.A, RecordType.AAAA, RecordType.SRV)) {
                 resolver.schema()
                         .select(name.labelsBelow(owner), type == RecordType.SRV)
-                        .map(index::get)
+                        .flatMap(subset ->
+                                subset instanceof ServiceSubset.SingleEndpoint endpoint
+                                        ? index.map(all -> all.withEndpoint(endpoint))
+                                        : Optional.empty())
                         .ifPresent(found ->
                                 addAnswers(
                                         resolver.answerFrom(Query.of(name, type), zone, found),

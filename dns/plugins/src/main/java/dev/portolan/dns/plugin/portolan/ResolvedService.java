@@ -12,6 +12,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -26,6 +27,7 @@ import java.util.stream.Collectors;
  * @param targets the addresses, in order of preference
  * @param ports the ports for SRV records
  * @param exporters the exporting member clusters, needed to resolve endpoint and cluster names
+ * @param endpoints the targets of each endpoint name; empty except after {@link #indexEndpoints}
  */
 @RecordBuilder
 record ResolvedService(
@@ -34,7 +36,8 @@ record ResolvedService(
         boolean exists,
         List<Target> targets,
         List<ServicePort> ports,
-        List<ServiceExporter> exporters)
+        List<ServiceExporter> exporters,
+        Map<ServiceSubset.SingleEndpoint, List<Target>> endpoints)
         implements ResolvedServiceBuilder.With {
     private static final int BYTES_PER_ITEM = 192;
 
@@ -42,6 +45,8 @@ record ResolvedService(
         targets = List.copyOf(targets);
         ports = List.copyOf(ports);
         exporters = List.copyOf(exporters);
+        // Not Map.copyOf, which takes quadratic time for labels with equal hash codes.
+        endpoints = Collections.unmodifiableMap(endpoints);
     }
 
     /**
@@ -106,7 +111,8 @@ record ResolvedService(
                 service.type() == ImportType.CLUSTER_SET_IP || !targets.isEmpty(),
                 targets,
                 service.ports(),
-                servesEndpoints ? service.exporters() : List.of());
+                servesEndpoints ? service.exporters() : List.of(),
+                Map.of());
     }
 
     /**
@@ -193,7 +199,7 @@ record ResolvedService(
                 }
             }
         }
-        return new ResolvedService(name, type, found, matching, memberPorts, List.of());
+        return new ResolvedService(name, type, found, matching, memberPorts, List.of(), Map.of());
     }
 
     /** Narrows the records to one named port. */
@@ -214,33 +220,21 @@ record ResolvedService(
      * Narrows the records to the ready endpoints with a given label in one member cluster. Also
      * applies to ClusterSetIP services.
      */
-    ResolvedService withEndpoint(String label, String cluster) {
-        List<Target> matching = new ArrayList<>();
-        for (ServiceExporter exporter : exporters) {
-            if (exporter.cluster().value().equals(cluster)) {
-                addEndpoints(
-                        ServiceCatalog.readyEndpoints(exporter).stream()
-                                .filter(endpoint -> endpoint.label().equalsIgnoreCase(label))
-                                .toList(),
-                        matching);
-            }
-        }
-        return narrowTo(matching);
+    ResolvedService withEndpoint(ServiceSubset.SingleEndpoint endpoint) {
+        List<Target> matching = endpoints.getOrDefault(endpoint, List.of());
+        return with().exists(!matching.isEmpty()).targets(matching).endpoints(Map.of()).build();
     }
 
-    /** Returns {@link #withEndpoint} for every endpoint, in linear time. */
-    Map<ServiceSubset.SingleEndpoint, ResolvedService> byEndpoint() {
+    /**
+     * Returns the copy that {@link #withEndpoint} needs, which has the targets of all endpoints.
+     */
+    ResolvedService indexEndpoints() {
         List<Target> all = new ArrayList<>();
         exporters.forEach(exporter -> addEndpoints(ServiceCatalog.readyEndpoints(exporter), all));
-        return all.stream()
-                .collect(
-                        Collectors.groupingBy(
-                                Target::endpoint,
-                                Collectors.collectingAndThen(Collectors.toList(), this::narrowTo)));
-    }
-
-    private ResolvedService narrowTo(List<Target> matching) {
-        return with().exists(!matching.isEmpty()).targets(matching).exporters(List.of()).build();
+        return with().targets(all)
+                .exporters(List.of())
+                .endpoints(all.stream().collect(Collectors.groupingBy(Target::endpoint)))
+                .build();
     }
 
     /**
@@ -248,7 +242,7 @@ record ResolvedService(
      * ports.
      */
     long estimatedBytes() {
-        long items = 1L + targets.size() + ports.size();
+        long items = 1L + targets.size() + endpoints.size() + ports.size();
         Optional<List<ServicePort>> counted = Optional.empty();
         for (Target target : targets) {
             if (!target.ports().equals(counted)) {

@@ -7,15 +7,19 @@ sealed interface ServiceSubset {
     record Port(String name, String protocol) implements ServiceSubset {}
 
     /** An endpoint, identified by its hostname or by a label derived from its address. */
-    record SingleEndpoint(String label, String member) implements ServiceSubset {}
+    record SingleEndpoint(String label, String member)
+            implements ServiceSubset, Comparable<SingleEndpoint> {
+        /** The order keeps a hash map fast if a tenant chooses colliding labels. */
+        @Override
+        public int compareTo(SingleEndpoint other) {
+            return label.equals(other.label)
+                    ? member.compareTo(other.member)
+                    : label.compareTo(other.label);
+        }
+    }
 
     /** The service as exported by one member cluster. */
     record SingleMember(String member) implements ServiceSubset {}
 
     record MemberPort(Port port, String member) implements ServiceSubset {}
-
-    /** Returns true if the subset includes every exporting member cluster. */
-    default boolean spansAllMembers() {
-        return this instanceof All || this instanceof Port;
-    }
 }

@@ -7,6 +7,7 @@ import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +24,8 @@ import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
+import javax.net.ssl.SSLContext;
+
 /** Tests the time and size limits on upstream responses. */
 @Timeout(60)
 class UpstreamLimitsIT {
@@ -30,7 +33,7 @@ class UpstreamLimitsIT {
     @ValueSource(booleans = {false, true})
     void tricklingResponseTimesOut(boolean https) throws Exception {
         try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                var socket = new Socket(server.getInetAddress(), server.getLocalPort());
+                var socket = connect(server);
                 Socket upstream = server.accept();
                 var timer = Executors.newSingleThreadScheduledExecutor()) {
             var bytes =
@@ -53,7 +56,7 @@ class UpstreamLimitsIT {
     })
     void rejectsOversizedHttpResponse(String part, int times, String message) throws Exception {
         try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                var socket = new Socket(server.getInetAddress(), server.getLocalPort());
+                var socket = connect(server);
                 Socket upstream = server.accept()) {
             upstream.getOutputStream()
                     .write(
@@ -68,9 +71,35 @@ class UpstreamLimitsIT {
         }
     }
 
+    @Test
+    void tricklingTlsRecordTimesOut() throws Exception {
+        try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var socket = connect(server);
+                Socket upstream = server.accept();
+                var timer = Executors.newSingleThreadScheduledExecutor()) {
+            var bytes =
+                    new PrintStream(upstream.getOutputStream(), true, StandardCharsets.US_ASCII);
+            bytes.write(
+                    new byte[] {22, 3, 3, 0x3f, 0}); // the header of a handshake record of 16 kB
+            var _ = timer.scheduleAtFixedRate(() -> bytes.print('x'), 0, 10, TimeUnit.MILLISECONDS);
+            Socket tls =
+                    SSLContext.getDefault().getSocketFactory().createSocket(socket, "x", 853, true);
+
+            assertThatThrownBy(
+                            () -> sendQuery(new TcpUpstreamConnection(tls), Duration.ofMillis(500)))
+                    .hasStackTraceContaining("SocketTimeoutException");
+        }
+    }
+
     private static void sendQuery(UpstreamConnection connection, Duration timeout)
             throws IOException {
         connection.exchange(
                 UpstreamQuery.of(Query.of(DomainName.ROOT, RecordType.A), 1), timeout, "test");
+    }
+
+    private static Socket connect(ServerSocket server) throws IOException {
+        var socket = new DeadlineSocket();
+        socket.connect(server.getLocalSocketAddress());
+        return socket;
     }
 }

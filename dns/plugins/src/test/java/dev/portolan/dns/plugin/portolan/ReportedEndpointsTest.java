@@ -12,6 +12,7 @@ import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
 import dev.portolan.dns.wire.ResponseCode;
 import dev.portolan.dns.zone.AnswerRules;
+import dev.portolan.dns.zone.Zone;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -33,6 +34,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
@@ -157,6 +160,45 @@ final class ReportedEndpointsTest {
                                 .isPresent();
         assertThat(IntStream.range(0, 100).filter(isCached).count()).isEqualTo(100);
         assertThat(IntStream.range(100, 1100).filter(isCached).count()).isBetween(300L, 350L);
+    }
+
+    @Test
+    void aQueryForOneEndpointDoesNotReadTheOthers() {
+        report("db", true, 1, addresses().stream().map(ReportedEndpointsTest::ready).toList());
+        ClusterSetResolver resolver = resolver();
+        Function<String, Reply> ask =
+                label ->
+                        resolver.answer(
+                                Query.of(name(label + ".fra.db"), RecordType.A),
+                                ZONE,
+                                ClientLocation.anywhere());
+        assertThat(ask.apply("10-0-0-1").answers()).hasSize(1);
+        var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+        long before = threads.getCurrentThreadAllocatedBytes();
+        Reply reply = ask.apply("10-0-3-7");
+        long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+
+        assertThat(reply.answers()).hasSize(1);
+        assertThat(allocated).isLessThan(50_000);
+    }
+
+    @Test
+    void transfersRetainTheZonesOfRecentLocationsOnly() {
+        var transfers = new ClusterSetTransfers("portolan");
+        ClusterSetResolver resolver = resolver();
+        IntFunction<Zone> zoneAt =
+                i ->
+                        transfers.currentZone(
+                                ZONE,
+                                resolver,
+                                new ClientLocation.InMember(new ClusterName("m" + i)));
+        Zone first = zoneAt.apply(0);
+        assertThat(zoneAt.apply(0)).isSameAs(first);
+
+        assertThat(IntStream.range(1, 300).mapToObj(zoneAt).toList().getLast())
+                .isSameAs(zoneAt.apply(299));
+        assertThat(zoneAt.apply(0)).isNotSameAs(first);
     }
 
     private void report(

@@ -8,6 +8,7 @@ import dev.portolan.discovery.service.ServiceName;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -30,7 +31,8 @@ class ResolvedServiceTest {
                         true,
                         targets,
                         List.of(),
-                        List.of());
+                        List.of(),
+                        Map.of());
 
         assertThat(service.forLighthouse().targets())
                 .containsExactly(targets.get(0), targets.get(2));
