@@ -13,8 +13,8 @@
  * The test can also write to the memory-mapped file POWERCUT_SIDE/faults while the process runs, to
  * delay, fail or ignore syncs, simulate a full disk, or shift the wall clock; see enum fault.
  *
- * Not tracked: writes through stdio, splice and io_uring, and syncs of a whole file system.
- * sendfile and copy_file_range fail on tracked files, so that the caller falls back to write.
+ * Not tracked: writes through stdio and io_uring, and syncs of a whole file system.
+ * sendfile, splice and copy_file_range fail on tracked files, so that the caller falls back to write.
  *
  *     gcc -shared -fPIC -O2 -o powercut.so powercut.c -ldl -pthread
  */
@@ -426,8 +426,8 @@ static ssize_t write_any(int fd, const struct iovec *parts, int count, off_t at,
     log_old(WRITE, fd, flags, &before, at, n, (uint64_t)at, (uint64_t)before.st_size, n);
     ssize_t written = writev_real(fd, parts, count, at, positioned);
     int error = errno;
-    if (written >= 0 && (flags & O_DSYNC) && !faults[LIE])
-        append(SYNC, before.st_ino, log_end, 0, 0, NULL, 0);
+    if (written > 0 && (flags & O_DSYNC) && !faults[LIE])
+        append(SYNC_RANGE, before.st_ino, log_end, (uint64_t)at, (uint64_t)written, NULL, 0);
     pthread_mutex_unlock(&mutex);
     errno = error;
     return written;
@@ -468,6 +468,15 @@ ssize_t copy_file_range(int in, off64_t *in_at, int out, off64_t *out_at, size_t
         return -1;
     }
     return REAL(copy_file_range)(in, in_at, out, out_at, n, flags);
+}
+
+ssize_t splice(int in, off64_t *in_at, int out, off64_t *out_at, size_t n, unsigned flags) {
+    struct stat stat;
+    if (is_tracked_fd(out, &stat)) {
+        errno = EINVAL;
+        return -1;
+    }
+    return REAL(splice)(in, in_at, out, out_at, n, flags);
 }
 
 extern ssize_t sendfile(int, int, off_t *, size_t);

@@ -8,6 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.net.BindException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,15 +36,44 @@ final class NamespaceNetwork implements ChaosNetwork {
      */
     private static final int SUBNETS = 40;
 
+    private static final int FIRST_OCTET = 200;
+    private static final int FIRST_RESERVATION_PORT = 7_200;
+
     private static final AtomicInteger NEXT_INSTANCE = new AtomicInteger();
 
-    private final int instance = NEXT_INSTANCE.getAndIncrement();
-    private final int secondOctet = 200 + instance % SUBNETS;
-    private final String namePrefix =
-            "ptl%dx%d".formatted(ProcessHandle.current().pid(), instance % SUBNETS);
+    private final DatagramSocket reservation;
+    private final int secondOctet;
+    private final String namePrefix;
     private final Thread shutdownHook = new Thread(this::removeQuietly, "remove-namespaces");
 
-    private NamespaceNetwork() {}
+    private NamespaceNetwork(int subnet, DatagramSocket reservation) {
+        this.reservation = reservation;
+        secondOctet = FIRST_OCTET + subnet;
+        namePrefix = "ptl%dx%d".formatted(ProcessHandle.current().pid(), subnet);
+    }
+
+    /**
+     * Reserves a range by binding its loopback port, which excludes other processes and ends with
+     * this one. Skips ranges that still have an interface, as after a killed run.
+     */
+    private static NamespaceNetwork reserve() throws IOException, InterruptedException {
+        String addresses = ip("-4 addr");
+        for (int attempt = 0; attempt < SUBNETS; attempt++) {
+            int subnet = NEXT_INSTANCE.getAndIncrement() % SUBNETS;
+            if (addresses.contains("inet 10.%d.".formatted(FIRST_OCTET + subnet))) {
+                continue;
+            }
+            try {
+                return new NamespaceNetwork(
+                        subnet,
+                        new DatagramSocket(
+                                FIRST_RESERVATION_PORT + subnet, InetAddress.getLoopbackAddress()));
+            } catch (BindException e) {
+                LOG.debug("network=namespaces subnet={} reserved=true", subnet);
+            }
+        }
+        throw new IOException("all " + SUBNETS + " address ranges are in use; see `ip netns list`");
+    }
 
     /** Returns true if this process can create network namespaces. */
     static boolean isAvailable() throws InterruptedException {
@@ -57,7 +89,7 @@ final class NamespaceNetwork implements ChaosNetwork {
     }
 
     static NamespaceNetwork create() throws IOException, InterruptedException {
-        NamespaceNetwork network = new NamespaceNetwork();
+        NamespaceNetwork network = reserve();
         Runtime.getRuntime().addShutdownHook(network.shutdownHook);
         try {
             network.build();
@@ -106,7 +138,9 @@ final class NamespaceNetwork implements ChaosNetwork {
 
     @Override
     public void close() throws IOException, InterruptedException {
-        remove();
+        try (reservation) {
+            remove();
+        }
         Runtime.getRuntime().removeShutdownHook(shutdownHook);
     }
 

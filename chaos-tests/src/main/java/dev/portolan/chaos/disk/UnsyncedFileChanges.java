@@ -65,7 +65,13 @@ final class UnsyncedFileChanges {
         sizeChanges.removeIf(size -> size.logPosition() < upTo);
     }
 
+    /** Syncs the pages of a range, and as much of the file's growth as is needed to read them. */
     void syncRange(long upTo, long offset, long length) {
+        while (!sizeChanges.isEmpty()
+                && sizeChanges.getFirst().logPosition() < upTo
+                && sizeChanges.getFirst().oldSize() < offset + length) {
+            sizeChanges.removeFirst();
+        }
         pages.subMap(offset / PAGE_BYTES, (offset + length + PAGE_BYTES - 1) / PAGE_BYTES)
                 .values()
                 .forEach(page -> page.syncTo(upTo));

@@ -234,6 +234,13 @@ class FaultyDiskIT {
         assertThat(futureYear - pastYear).isBetween(119, 121);
     }
 
+    @Test
+    void aSynchronousWriteSyncsOnlyItsOwnRange() throws Exception {
+        runScript("fill a 0", "sync a", "sync .", "write a 0 LOST", "append-dsync a kept");
+        disk.cutPower(WORST_CASE);
+        assertThat(Files.readString(root.resolve("a"))).startsWith("xxxx").endsWith("xkept");
+    }
+
     private String runScript(String... steps) throws Exception {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

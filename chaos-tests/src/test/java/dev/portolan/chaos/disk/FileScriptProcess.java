@@ -37,6 +37,9 @@ final class FileScriptProcess {
         switch (words[0]) {
             case "write" -> write(file, Long.parseLong(words[2]), words[3]);
             case "fill" -> write(file, Long.parseLong(words[2]), "x".repeat(8_192));
+            case "append-dsync" ->
+                    Files.writeString(
+                            file, words[2], StandardOpenOption.APPEND, StandardOpenOption.DSYNC);
             case "sync" -> sync(file);
             case "map" -> map(file, Integer.parseInt(words[2]), words[3], false);
             case "map-and-force" -> map(file, Integer.parseInt(words[2]), words[3], true);
