@@ -1,11 +1,11 @@
 package dev.portolan.daemon.node;
 
-import dev.portolan.model.control.NodeName;
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.IssuedCertificate;
 import dev.portolan.control.engines.ControlOptions;
 import dev.portolan.members.pull.LeaderRelay;
 import dev.portolan.model.control.NodeAddress;
+import dev.portolan.model.control.NodeName;
 import dev.portolan.model.net.TlsIdentity;
 
 import java.net.URI;
@@ -26,7 +26,8 @@ record RelayIdentity(CertificateAuthority authority, NodeName node, Optional<Str
     static RelayIdentity of(CertificateAuthority authority, ControlOptions options) {
         return new RelayIdentity(
                 authority,
-                options.nodeId(), options.peers().stream()
+                options.nodeId(),
+                options.peers().stream()
                         .filter(peer -> peer.node().equals(options.nodeId()))
                         .map(NodeAddress::host)
                         .findFirst());
@@ -48,7 +49,9 @@ record RelayIdentity(CertificateAuthority authority, NodeName node, Optional<Str
     public boolean isControlNode(X509Certificate certificate) {
         try {
             Collection<List<?>> names = certificate.getSubjectAlternativeNames();
-            return names != null && names.stream().anyMatch(name -> String.valueOf(name.getLast()).startsWith(PREFIX));
+            return names != null
+                    && names.stream()
+                            .anyMatch(name -> String.valueOf(name.getLast()).startsWith(PREFIX));
         } catch (CertificateParsingException unreadable) {
             return false;
         }

@@ -51,6 +51,21 @@ class ForwardingItemStoreTest implements KubernetesSource.Listener {
         assertThat(events).as("after a relist without the object").contains("delete db");
     }
 
+    @Test
+    void twoWatchesOfOneTypeDeliverTheNewestVersionUntilBothDropIt() {
+        var first =
+                new ForwardingItemStore(ResourceType.SERVICES, this, new KubernetesSerialization());
+        ForwardingItemStore lagging = first.sibling();
+
+        first.put("shop/web", service("web", "10"));
+        lagging.put("shop/web", service("web", "9"));
+        lagging.remove("shop/web");
+        assertThat(events).containsExactly("put web");
+
+        first.remove("shop/web");
+        assertThat(events).containsExactly("put web", "delete web");
+    }
+
     private static GenericKubernetesResource service(String name, String version) {
         return new GenericKubernetesResourceBuilder()
                 .withNewMetadata()

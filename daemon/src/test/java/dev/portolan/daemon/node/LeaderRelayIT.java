@@ -8,6 +8,7 @@ import dev.portolan.members.connect.TunnelProxy;
 import dev.portolan.members.pull.AgentTunnels;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.Leadership;
+import dev.portolan.model.control.NodeName;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -65,6 +66,7 @@ class LeaderRelayIT {
                     FOLLOWER,
                     new RelayIdentity(
                             CertificateAuthority.inMemory("test", InstantSource.system()),
+                            new NodeName("a"),
                             Optional.empty()));
             TunnelProxy proxy = tunnels.proxyFor(new ClusterName("edge"));
             String login =

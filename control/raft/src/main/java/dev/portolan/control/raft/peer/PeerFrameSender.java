@@ -1,7 +1,5 @@
 package dev.portolan.control.raft.peer;
 
-import java.util.concurrent.TimeUnit;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 import java.io.BufferedOutputStream;
@@ -33,9 +31,7 @@ final class PeerFrameSender {
      */
     static final int MAX_QUEUED_REQUEST_BYTES = 64 * 1024 * 1024;
 
-    private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(2);
-private static final PeerFrame KEEP_ALIVE = PeerFrame.of(FrameType.KEEP_ALIVE, 0, 0, new byte[0]);
-private static final int MAX_BATCH_FRAMES = 256;
+    private static final int MAX_BATCH_FRAMES = 256;
     private static final int BUFFER_BYTES = 64 * 1024;
 
     private static final int MAX_INLINE_PAYLOAD_BYTES = 1_024;
@@ -125,8 +121,7 @@ private static final int MAX_BATCH_FRAMES = 256;
             pendingFrames.addAndGet(-batch.size());
             batch.forEach(this::releaseBytes);
             batch.clear();
-            PeerFrame next = queue.poll(KEEP_ALIVE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-if (next == null) { var _ = enqueue(KEEP_ALIVE); } else { batch.add(next); }
+            batch.add(queue.take());
             queue.drainTo(batch, MAX_BATCH_FRAMES - 1);
         }
     }
