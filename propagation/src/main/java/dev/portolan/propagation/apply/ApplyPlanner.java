@@ -121,6 +121,7 @@ final class ApplyPlanner {
             holds.add(DependencyHold.OVERRIDE_FAILS);
             waitFor(String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
+            apply = Optional.empty();
             waitFor("is set aside: " + e);
         }
     }

@@ -2,6 +2,7 @@ package dev.portolan.propagation.apply;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.override.OverrideTarget;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
@@ -73,7 +74,11 @@ public record PodLimits(
         ResourceVector allowed =
                 reserved.get()
                         .getOrDefault(member.name(), ResourceVector.ZERO)
-                        .max(live.map(copy -> request(newest, copy)).orElse(ResourceVector.ZERO));
+                        .max(
+                                live.flatMap(copy ->
+                                                ObjectFields.tryRead(
+                                                        copy, _ -> request(newest, copy)))
+                                        .orElse(ResourceVector.ZERO));
         return !allowed.covers(
                         request(
                                 newest,

@@ -224,6 +224,9 @@ class OverriddenCopiesTest extends ApplyPlannerFixture {
         assertThat(replan().applies()).isEmpty();
         assertThat(replan().waiting().get(WEB)).contains("PlacementQuota");
 
+        putPolicy(policy("p").withOverride(cpu.replace("%d", "much")));
+        assertThat(replan().applies()).as("requests that cannot be counted").isEmpty();
+
         putPolicy(policy("p").withOverride(cpu.formatted(1)));
         assertThat(replan().applies()).hasSize(1);
     }

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One of Karmada's resource selectors. Unlike Portolan's, it can name a namespace.
+ * One of Karmada's resource selectors, with the namespace in which it selects.
  *
  * @param namespace {@link Namespace#NONE} for all
  */
@@ -116,7 +116,7 @@ record KarmadaSelector(Namespace namespace, ResourceSelector selector) {
                         || name.equals(other.selector.name()));
     }
 
-    /** Returns Portolan's {@code resourceSelectors}, which have no namespaces. */
+    /** Returns Portolan's {@code resourceSelectors}, without their namespaces. */
     static JsonNode toJson(List<KarmadaSelector> selectors) {
         return Json.array(selectors.stream().map(KarmadaSelector::selector).distinct().toList());
     }
