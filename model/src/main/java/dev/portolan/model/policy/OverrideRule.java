@@ -52,6 +52,12 @@ public record OverrideRule(
             throw new IllegalArgumentException(
                     "each of a rule's resourceSelectors needs apiVersion and kind");
         }
+        if (resourceSelectors.stream()
+                .anyMatch(selector ->
+                        selector.helmRelease().isPresent() && selector.namespace().isEmpty())) {
+            throw new IllegalArgumentException(
+                    "helmRelease needs the release's namespace beside it");
+        }
         images = List.copyOf(images);
         env = List.copyOf(env);
         args = List.copyOf(args);

@@ -142,6 +142,7 @@ dev.portolan.ResourceSelector:
       description: A selector over the labels of the objects.
       $ref: dev.portolan.LabelSelector
     namespace: {type: string, minLength: 1, maxLength: 63, description: The namespace of the objects. Defaults to all that the policy reaches.}
+    helmRelease: {type: string, minLength: 1, maxLength: 53, description: "The name of the Helm release to which the objects belong. Set namespace to that of the release."}
 dev.portolan.PlacementSelector:
   type: object
   properties:
