@@ -6,7 +6,8 @@ import { extent, type Point, type Size } from "./layout";
 
 /** Pairs without a measurement are kept apart only from this many members, so the work is linear in the fleet. */
 const MAX_PIVOTS = 16;
-const ROUNDS = 60;
+/** A large fleet gets fewer rounds, because they block the page. */
+const ROUNDS = { min: 8, max: 60, steps: 200_000 };
 const MIN_MILLIS = 0.05;
 const MARGIN = { side: 80, top: 40, bottom: 64 };
 const CELL = { width: 140, height: 56 };
@@ -51,8 +52,9 @@ export function embed(samples: Sample[]): Map<string, Point> {
     return [...lengths].map(([to, millis]) => ({ a: points.get(from)!, b: points.get(to)!, millis }));
   });
   const longest = springs.reduce((max, { millis }) => (millis < Infinity ? Math.max(max, millis) : max), 0);
-  for (let round = 0; round < ROUNDS; round++) {
-    const step = 4 * longest * (MIN_MILLIS / 40 / longest) ** (round / (ROUNDS - 1));
+  const rounds = Math.max(ROUNDS.min, Math.min(ROUNDS.max, Math.floor(ROUNDS.steps / springs.length)));
+  for (let round = 0; round < rounds; round++) {
+    const step = 4 * longest * (MIN_MILLIS / 40 / longest) ** (round / (rounds - 1));
     for (const { a, b, millis } of springs) {
       // Groups without any path between them lie farther apart than all others.
       const wanted = Math.min(millis, 4 * longest);
