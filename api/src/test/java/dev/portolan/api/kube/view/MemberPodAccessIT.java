@@ -18,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -145,6 +146,18 @@ class MemberPodAccessIT {
         }
         await().until(() -> view.openAsAnn(PODS + "/web.beta/log?follow=true").statusCode() == 200);
         assertThat(status(ANN, "GET", PODS + "/web.alpha/log")).isEqualTo(503);
+    }
+
+    @Test
+    void aQuietStreamEndsWhenPlaceIsRevoked() {
+        view.allowPlace("memberclusters/system", "alpha");
+        assertThat(view.openAsAnn(PODS + "/own.alpha/log?follow=true").statusCode()).isEqualTo(200);
+
+        String roles = "/apis/rbac.authorization.k8s.io/v1/clusterroles/";
+        assertThat(status(ADMIN, "DELETE", roles + "memberclusters-system-alpha")).isEqualTo(200);
+
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> members.streams.getFirst().closed.getCount() == 0);
     }
 
     @Test
