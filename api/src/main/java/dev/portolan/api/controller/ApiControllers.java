@@ -49,9 +49,10 @@ public final class ApiControllers {
                         PER_NAMESPACE,
                         _ -> new ServiceAccountController(store, initializer)),
                 Controller.of(
-                        "storage-versions",
-                        PER_NAMESPACE,
-                        _ -> new StorageVersionMigrator(store, kinds)),
+                                "storage-versions",
+                                PER_NAMESPACE,
+                                _ -> new StorageVersionMigrator(store, kinds))
+                        .partitionedBy(ResourceKey::type),
                 Controller.of(
                         "role-aggregation",
                         PER_NAMESPACE,

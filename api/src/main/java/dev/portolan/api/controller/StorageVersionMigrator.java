@@ -1,11 +1,18 @@
 package dev.portolan.api.controller;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.schema.VersionConversion;
+import dev.portolan.api.schema.structural.Pruning;
+import dev.portolan.api.schema.structural.StructuralSchema;
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
+import dev.portolan.model.patch.JsonTreeLimits;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
@@ -22,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Converts stored objects after a definition with a conversion webhook has changed its storage
@@ -78,8 +86,68 @@ final class StorageVersionMigrator implements Reconciler<ResourceKey> {
             return ReconcileResult.DONE;
         }
         Document converted = VersionConversion.stored(kind, object.content());
-        return converted.equals(object.content())
-                ? ReconcileResult.DONE
-                : ReconcileResult.write(List.of(Write.update(key, converted, object.revision())));
+        if (converted.equals(object.content())) {
+            return ReconcileResult.DONE;
+        }
+        Optional<String> problem =
+                new JsonTreeLimits()
+                        .check(converted.node())
+                        .or(() ->
+                                lostInRoundTrip(kind, object.content(), converted)
+                                        .map(path ->
+                                                "loses %s; correct the webhook or the schema, or update the object to accept the loss"
+                                                        .formatted(path)));
+        if (problem.isPresent()) {
+            throw new DocumentException(
+                    "", "in " + converted.apiVersion() + ", the object " + problem.get());
+        }
+        return ReconcileResult.write(List.of(Write.update(key, converted, object.revision())));
+    }
+
+    /**
+     * No user has asked for this write, so it must be reversible. Members report the status again.
+     */
+    private static Optional<String> lostInRoundTrip(
+            ServedKind kind, Document original, Document converted) {
+        StructuralSchema schema =
+                kind.applied().orElseThrow().definition().schemas().get(original.apiVersion());
+        if (schema == null) {
+            return Optional
+                    .empty(); // The definition has dropped the version, so there is no way back.
+        }
+        ObjectNode before = original.mutableCopy().without("status");
+        var _ = Pruning.prune(schema, before);
+        return firstLost(
+                before,
+                kind.conversionWebhook()
+                        .orElseThrow()
+                        .convert(converted, original.apiVersion())
+                        .node());
+    }
+
+    /** Typed webhooks omit zero values, and respell quantities and durations. Neither is a loss. */
+    private static Optional<String> firstLost(JsonNode before, JsonNode after) {
+        if (before.isObject()) {
+            return before.propertyStream()
+                    .flatMap(field ->
+                            firstLost(field.getValue(), after.path(field.getKey()))
+                                    .map(rest -> "." + field.getKey() + rest)
+                                    .stream())
+                    .findFirst();
+        }
+        if (before.isArray()) {
+            return IntStream.range(0, before.size())
+                    .boxed()
+                    .flatMap(i ->
+                            firstLost(before.get(i), after.path(i))
+                                    .map(rest -> "[" + i + "]" + rest)
+                                    .stream())
+                    .findFirst();
+        }
+        boolean isLost =
+                (before.isTextual() || after.isTextual())
+                        ? !before.asText("").isEmpty() && after.asText("").isEmpty()
+                        : !before.isNull() && before.asDouble() != after.asDouble();
+        return isLost ? Optional.of("") : Optional.empty();
     }
 }

@@ -55,21 +55,32 @@ final class ConversionClient {
      */
     private final Set<ClusterName> failing = ConcurrentHashMap.newKeySet();
 
+    /** The reader of a webhook's answer, which throws if the answer is of no use. */
+    @FunctionalInterface
+    interface AnswerReader {
+        List<Document> read(Document answer) throws IOException;
+    }
+
     ConversionClient(ResourceStore store, MemberConversionWebhooks members) {
         this.store = store;
         this.members = members;
     }
 
     /**
-     * Returns the webhook's answer.
+     * Returns the objects of the first usable answer. A member with an older operator may give
+     * none.
      *
      * @throws IOException with a message for the user if there is none
      */
-    Document send(Document definition, Document review) throws IOException, InterruptedException {
+    List<Document> send(Document definition, Document review, AnswerReader reader)
+            throws IOException, InterruptedException {
         JsonNode config = definition.at("spec", "conversion", "webhook", "clientConfig");
         if (config.hasNonNull("url")) {
-            return sendToUrl(
-                    config.path("url").asText(), config.path("caBundle").asText(""), review);
+            return reader.read(
+                    sendToUrl(
+                            config.path("url").asText(),
+                            config.path("caBundle").asText(""),
+                            review));
         }
         var service =
                 new ResourceKey(
@@ -83,8 +94,12 @@ final class ConversionClient {
                 Document answer =
                         members.review(
                                 member, ResourceType.parse(definition.name()), service, review);
+                List<Document> converted = reader.read(answer);
                 failing.remove(member);
-                return answer;
+                return converted;
+            } catch (IOException e) {
+                failing.add(member);
+                failures.add(member + ": " + e.getMessage());
             } catch (MemberException e) {
                 failing.add(member);
                 failures.add(e.getMessage());

@@ -10,6 +10,7 @@ import dev.portolan.api.schema.structural.Pruning;
 import dev.portolan.api.schema.structural.StructuralSchema;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.LabelSyntax;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.StoredObject;
 
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * The conversion webhook of one revision of a definition. Thread-safe. Calls block, and throw an
@@ -127,31 +129,39 @@ public final class ConversionWebhook {
                 .putArray("objects")
                 .addAll(objects.stream().map(Document::node).toList());
         try {
-            Document answer = client.send(definition, Document.wrap(review));
-            // Kubernetes does not check these fields in v1beta1, so old webhooks omit them.
-            if (reviewVersion.endsWith("/v1")) {
-                requireEqual("apiVersion", reviewVersion, answer.apiVersion());
-                requireEqual("kind", "ConversionReview", answer.kind());
-                requireEqual("response.uid", uid, answer.text("response", "uid"));
-            }
-            if (!answer.text("response", "result", "status").equals("Success")) {
-                throw new IOException(
-                        answer.optionalText("response", "result", "message")
-                                .orElse("response.result.status is not Success"));
-            }
-            List<JsonNode> items = answer.items("response", "convertedObjects");
-            requireEqual("the number of objects", objects.size(), items.size());
-            List<Document> converted = new ArrayList<>();
-            for (int i = 0; i < items.size(); i++) {
-                converted.add(accept(objects.get(i), items.get(i), apiVersion));
-            }
-            return converted;
+            return client.send(
+                    definition,
+                    Document.wrap(review),
+                    answer -> read(answer, uid, objects, apiVersion));
         } catch (IOException e) {
             throw failure(objects.getFirst(), String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw failure(objects.getFirst(), "the call was cancelled");
         }
+    }
+
+    private List<Document> read(
+            Document answer, String uid, List<Document> objects, String apiVersion)
+            throws IOException {
+        // Kubernetes does not check these fields in v1beta1, so old webhooks omit them.
+        if (reviewVersion.endsWith("/v1")) {
+            requireEqual("apiVersion", reviewVersion, answer.apiVersion());
+            requireEqual("kind", "ConversionReview", answer.kind());
+            requireEqual("response.uid", uid, answer.text("response", "uid"));
+        }
+        if (!answer.text("response", "result", "status").equals("Success")) {
+            throw new IOException(
+                    answer.optionalText("response", "result", "message")
+                            .orElse("response.result.status is not Success"));
+        }
+        List<JsonNode> items = answer.items("response", "convertedObjects");
+        requireEqual("the number of objects", objects.size(), items.size());
+        List<Document> converted = new ArrayList<>();
+        for (int i = 0; i < items.size(); i++) {
+            converted.add(accept(objects.get(i), items.get(i), apiVersion));
+        }
+        return converted;
     }
 
     /** Of the metadata, a webhook may change only labels and annotations. */
@@ -179,9 +189,27 @@ public final class ConversionWebhook {
                 throw new IOException(
                         "metadata." + field + " in the response is not a map of strings");
             }
+            requireEqual(
+                    "the portolan.dev part of metadata." + field,
+                    controls(original.at("metadata", field)),
+                    controls(entries));
+        }
+        for (Map.Entry<String, JsonNode> label : answer.at("/metadata/labels").properties()) {
+            if (!label.getValue().equals(original.at("metadata", "labels", label.getKey()))
+                    && !(LabelSyntax.isKey(label.getKey())
+                            && LabelSyntax.isValue(label.getValue().asText()))) {
+                throw new IOException("the label " + label + " in the response is invalid");
+            }
         }
         var _ = Pruning.prune(Objects.requireNonNull(schemas.get(apiVersion)), converted);
         return Document.wrap(converted);
+    }
+
+    /** These entries can delete or keep an object, and some need a permission of their writer. */
+    private static Set<Map.Entry<String, JsonNode>> controls(JsonNode entries) {
+        return entries.propertyStream()
+                .filter(entry -> entry.getKey().startsWith("portolan.dev/"))
+                .collect(Collectors.toSet());
     }
 
     private static void requireEqual(String field, Object expected, Object actual)

@@ -3,6 +3,7 @@ package dev.portolan.api.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.portolan.api.admission.dynamic.TestWebhookServer;
 import dev.portolan.api.crd.GadgetConversion;
 import dev.portolan.api.kube.InProcessApiClient;
 import dev.portolan.api.kube.verb.TranslationAdmission;
@@ -27,6 +28,8 @@ import dev.portolan.model.workload.WorkloadInterpreter;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -49,13 +52,15 @@ class ConversionWebhookTest {
                         if (member.value().equals("broken")) {
                             throw MemberException.refused(member, "no endpoints");
                         }
-                        return GadgetConversion.answer(review);
+                        return member.value().equals("outdated")
+                                ? Document.empty()
+                                : GadgetConversion.answer(review);
                     });
 
     @BeforeEach
     void defineKindAndMembers() {
         api.expect(201, "root", "POST", CRDS, GadgetConversion.definition("v1", SERVICE));
-        for (String name : List.of("alien", "broken", "down", "good")) {
+        for (String name : List.of("alien", "broken", "down", "good", "outdated")) {
             put(
                     MemberCluster.key(new ClusterName(name)),
                     "{'status': {'conditions': [{'type': 'Ready', 'status': '%s'}]}}"
@@ -117,6 +122,70 @@ class ConversionWebhookTest {
         assertThatThrownBy(() ->
                         interpreter("\"replicasPath\": \".spec.size\"").podTemplate(converted))
                 .hasMessageContaining("has no field .spec.size");
+    }
+
+    @Test
+    void anUnusableAnswerLeadsToTheNextMember() {
+        api.expect(
+                200,
+                "root",
+                "PATCH",
+                CRD,
+                "{'metadata': {'annotations': {'portolan.dev/conversion-members':"
+                        + " 'outdated,good'}}}");
+
+        assertThat(countsInV2(gadget(1))).containsExactly(1);
+        assertThat(called).containsExactly("outdated", "good");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"forget, loses .spec.size", "control, portolan.dev/suspend", "syntax, is invalid"})
+    void aFaultyConversionDoesNotReplaceAStoredObject(String fault, String message) {
+        var key = new ResourceKey(GadgetConversion.TYPE, Namespace.of("default"), "a");
+        put(
+                key,
+                "{'apiVersion': 'convert.example.com/v1', 'kind': 'Gadget', 'spec': {'size': 5, 'note': '%s'}}"
+                        .formatted(fault));
+        api.expect(200, "root", "PATCH", CRD, GadgetConversion.definition("v2", SERVICE));
+
+        assertThatThrownBy(() ->
+                        new StorageVersionMigrator(api.store(), kinds::current).reconcile(key))
+                .hasMessageContaining(message);
+    }
+
+    @Test
+    void aWriteInAnotherVersionNeedsThePermissionsOfItsStoredForm() throws Exception {
+        put(
+                ResourceKey.of(ResourceType.CLUSTER_ROLES, "gadgets"),
+                "{'metadata': {'name': 'gadgets'}, 'rules': [{'apiGroups': ['*'], 'resources':"
+                        + " ['gadgets'], 'verbs': ['create']}]}");
+        put(
+                ResourceKey.of(ResourceType.CLUSTER_ROLE_BINDINGS, "gadgets"),
+                "{'metadata': {'name': 'gadgets'}, 'roleRef': {'kind': 'ClusterRole', 'name':"
+                        + " 'gadgets'}, 'subjects': [{'kind': 'User', 'name': 'eve'}]}");
+        try (var webhook = new TestWebhookServer()) {
+            String config = webhook.clientConfig("convert").putNull("service").toString();
+            api.expect(
+                    200,
+                    "root",
+                    "PATCH",
+                    CRD,
+                    GadgetConversion.definition("v1", config)
+                            .replace(
+                                    "\"note\":",
+                                    "'priorityClassName': {'type': 'string'}, 'note':"));
+
+            assertThat(
+                            api.expect(
+                                            403,
+                                            "eve",
+                                            "POST",
+                                            "/apis/convert.example.com/v2/namespaces/default/gadgets",
+                                            "{'metadata': {'name': 'a'}, 'spec': {'note':"
+                                                    + " 'priority'}}")
+                                    .text("message"))
+                    .contains("PriorityClass high");
+        }
     }
 
     private WorkloadInterpreter interpreter(String spec) {

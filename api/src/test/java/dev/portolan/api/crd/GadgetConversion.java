@@ -60,6 +60,12 @@ public final class GadgetConversion {
                 case "version" -> object.put("apiVersion", "a/v7");
                 case "label" -> object.withObject("/metadata/labels").put("converted", "yes");
                 case "number" -> object.withObject("/metadata/labels").put("converted", 1);
+                case "syntax" -> object.withObject("/metadata/labels").put("a b", "c");
+                case "control" ->
+                        object.withObject("/metadata/annotations")
+                                .put("portolan.dev/suspend", "true");
+                case "forget" -> object.withObject("/spec").retain("note");
+                case "priority" -> object.withObject("/spec").put("priorityClassName", "high");
                 case "unknown" -> object.put("unknown", 1);
                 case "finalizer" -> object.withArray("/metadata/finalizers").add("a.b/c");
                 default -> {}

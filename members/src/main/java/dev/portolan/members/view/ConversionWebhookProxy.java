@@ -54,7 +54,7 @@ public final class ConversionWebhookProxy implements MemberConversionWebhooks {
         }
     }
 
-    /** The member has validated the path of its definition, but not the name of the Service. */
+    /** The definition comes from the member, so nothing in it may lead out of the proxy. */
     static String proxyPath(ClusterName member, Document definition, ResourceKey service) {
         JsonNode own = definition.at("spec", "conversion", "webhook", "clientConfig", "service");
         String namespace = service.namespace().name();
@@ -66,11 +66,11 @@ public final class ConversionWebhookProxy implements MemberConversionWebhooks {
                     "its CustomResourceDefinition does not convert through a Service %s/%s"
                             .formatted(namespace, service.name()));
         }
+        String path = own.path("path").asText("/");
+        if (!path.matches("(/[a-z0-9./-]{0,1024})?") || path.contains("..")) {
+            throw MemberException.refused(member, "its conversion webhook has an invalid path");
+        }
         return "api/v1/namespaces/%s/services/https:%s:%d/proxy%s"
-                .formatted(
-                        namespace,
-                        service.name(),
-                        own.path("port").asInt(443),
-                        own.path("path").asText("/"));
+                .formatted(namespace, service.name(), own.path("port").asInt(443), path);
     }
 }

@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -32,6 +33,7 @@ public final class JsonResponse implements AutoCloseable {
     private static final int MAX_OBJECT_BYTES = 3 << 20;
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration DOCUMENT_TIMEOUT = Duration.ofSeconds(30);
     private static final ObjectReader READER =
             Json.mapper().reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
@@ -64,6 +66,12 @@ public final class JsonResponse implements AutoCloseable {
 
     /** Reads the body as one object. */
     public Document document() throws InterruptedException {
+        return document(DOCUMENT_TIMEOUT);
+    }
+
+    /** The timeout covers the whole body, so that a trickle of bytes cannot hold a request. */
+    Document document(Duration timeout) throws InterruptedException {
+        body.endNanos = OptionalLong.of(System.nanoTime() + timeout.toNanos());
         try (JsonParser parser = READER.createParser(body)) {
             return Document.wrap(readObject(parser));
         } catch (IOException e) {
@@ -155,6 +163,7 @@ public final class JsonResponse implements AutoCloseable {
     private final class Body extends InputStream {
         private Duration timeout = READ_TIMEOUT;
         private ByteBuffer chunk = ByteBuffer.allocate(0);
+        private OptionalLong endNanos = OptionalLong.empty();
         private long objectBytes;
 
         @Override
@@ -177,6 +186,9 @@ public final class JsonResponse implements AutoCloseable {
             while (!chunk.hasRemaining()) {
                 if (System.nanoTime() - deadlineNanos >= 0) {
                     throw new IOException("no data for " + timeout.toSeconds() + " s");
+                }
+                if (endNanos.isPresent() && System.nanoTime() - endNanos.getAsLong() >= 0) {
+                    throw new IOException("the body arrives too slowly");
                 }
                 Optional<byte[]> next = nextChunk();
                 if (next.isEmpty()) {

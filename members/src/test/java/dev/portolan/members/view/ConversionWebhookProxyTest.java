@@ -22,14 +22,24 @@ class ConversionWebhookProxyTest {
                 .isInstanceOf(MemberException.class);
     }
 
+    @Test
+    void aMembersPathCannotLeaveTheProxy() {
+        assertThatThrownBy(() -> path("hook", "hook", "/../../../secrets"))
+                .hasMessageContaining("invalid path");
+    }
+
     private static String path(String inMember, String asked) {
+        return path(inMember, asked, "/convert");
+    }
+
+    private static String path(String inMember, String asked, String path) {
         Document definition =
                 Document.empty()
                         .edit(root ->
                                 root.withObject("/spec/conversion/webhook/clientConfig/service")
                                         .put("namespace", "ops")
                                         .put("name", inMember)
-                                        .put("path", "/convert"));
+                                        .put("path", path));
         return ConversionWebhookProxy.proxyPath(
                 new ClusterName("fra"),
                 definition,

@@ -129,6 +129,16 @@ final class AdmissionPipeline {
             warnings.addAll(review.warnings());
         }
         rejectIfInvalid(kind, document, causes);
+        converted
+                .filter(stored -> !stored.object().apiVersion().equals(document.apiVersion()))
+                .ifPresent(stored ->
+                        authorizer.authorize(
+                                new ObjectWrite(
+                                        resourceRequest.caller(),
+                                        kind.type(),
+                                        stored.object(),
+                                        stored.oldObject()),
+                                warnings::add));
         Document authorized =
                 authorizer.authorize(
                         new ObjectWrite(resourceRequest.caller(), kind.type(), document, old),
