@@ -146,7 +146,7 @@ class ClientLimitsIT {
     void httpQueriesShareTheLimitOnWaitingQueries() throws Exception {
         QueryResponder responder = new StalledPlugin().responder();
         for (int i = 0; i < QueryResponder.MAX_WAITING; i++) {
-            assertThat(responder.tryBeginWait(new InetSocketAddress("192.0.2." + i % 2, 53)))
+            assertThat(responder.tryBeginWait(new InetSocketAddress("192.0.2." + i % 64, 53)))
                     .isTrue();
         }
         try (HttpListener listener = https(responder);
