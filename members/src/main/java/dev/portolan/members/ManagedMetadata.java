@@ -36,10 +36,7 @@ public final class ManagedMetadata {
     /** Annotation: the revision of the template that was applied. */
     public static final String REVISION = "portolan.dev/revision";
 
-    /**
-     * Annotation: the replicas that Portolan assigned, whatever an autoscaler has set since. On a
-     * PodDisruptionBudget, the member's part of it.
-     */
+    /** Annotation: the replicas that Portolan assigned, whatever an autoscaler has set since. */
     public static final String SHARE = "portolan.dev/share";
 
     /** Annotation: the names of the override rules that select the object, if any do. */
@@ -182,7 +179,8 @@ public final class ManagedMetadata {
     }
 
     /** Adds the removal of all this metadata to a JSON merge patch, which releases the object. */
-    public static void putRemoval(ObjectNode patch) {
+    public static void putRemoval(Document copy, ObjectNode patch) {
+        WholeBudget.putRestoration(copy, patch);
         patch.withObject("/metadata/labels").putNull(FEDERATION);
         List.of(CONTENT_DIGEST, REVISION, SHARE, TERM, KEEP_FOR, OVERRIDES, MUTATED)
                 .forEach(patch.withObject("/metadata/annotations")::putNull);

@@ -83,7 +83,7 @@ record MemberCleanup(ClusterClient cluster, String federationUid, Consumer<Strin
                         || ManagedMetadata.isShared(key)
                         || ManagedMetadata.isWrittenOnlyByOthers(object)
                         || (orphan && !object.labels().containsKey(ManagedMetadata.DERIVED))) {
-                    cluster.patch(key, ManagedMetadata::putRemoval);
+                    cluster.patch(key, patch -> ManagedMetadata.putRemoval(object, patch));
                     retained++;
                 } else {
                     retainClaims(key, object);

@@ -2,7 +2,7 @@ package dev.portolan.propagation.apply;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.WholeBudget;
 import dev.portolan.model.resource.Document;
 
 import java.util.List;
@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * The fields of a PodDisruptionBudget's copy that hold its member's part of the budget. While the
- * copy has the annotation {@link ManagedMetadata#SHARE}, they are neither drift nor overwritten by
+ * copy has the annotation {@link WholeBudget#ANNOTATION}, they are neither drift nor overwritten by
  * an apply. Pure.
  */
 public final class BudgetShare {
@@ -23,9 +23,7 @@ public final class BudgetShare {
     private BudgetShare() {}
 
     public static boolean isSetOn(Document copy) {
-        return copy.kind().equals("PodDisruptionBudget")
-                && copy.apiVersion().startsWith("policy/")
-                && ManagedMetadata.share(copy).isPresent();
+        return !WholeBudget.recordedOn(copy).isEmpty();
     }
 
     /**
@@ -45,7 +43,7 @@ public final class BudgetShare {
                 restore(template)
                         .edit(root -> {
                             root.withObject("/metadata/annotations")
-                                    .put(ManagedMetadata.SHARE, Integer.toString(amount));
+                                    .put(WholeBudget.ANNOTATION, WholeBudget.describe(template));
                             ObjectNode spec =
                                     root.withObject("/spec")
                                             .putNull(MIN_AVAILABLE)
@@ -56,7 +54,7 @@ public final class BudgetShare {
                             }
                         });
         boolean isCurrent =
-                isSetOn(copy)
+                WholeBudget.recordedOn(copy).equals(WholeBudget.describe(template))
                         && FIELDS.stream()
                                 .allMatch(field ->
                                         copy.at("spec", field)
@@ -69,7 +67,7 @@ public final class BudgetShare {
     public static Document restore(Document manifest) {
         return Document.empty()
                 .edit(root -> {
-                    root.withObject("/metadata/annotations").putNull(ManagedMetadata.SHARE);
+                    root.withObject("/metadata/annotations").putNull(WholeBudget.ANNOTATION);
                     FIELDS.forEach(field ->
                             root.withObject("/spec").set(field, manifest.at("spec").get(field)));
                 });

@@ -19,8 +19,6 @@ import java.util.Set;
  */
 final class ControlledPlanner {
     private static final int MAX_REPORTED_PATHS = 10;
-    private static final Document RELEASE_PATCH =
-            Document.empty().edit(ManagedMetadata::putRemoval);
 
     private final ApplyPlanner.Input input;
     private final CopyPlan plan;
@@ -89,7 +87,12 @@ final class ControlledPlanner {
         }
         String reason = "its template or policy was deleted with onDelete: Keep";
         return Optional.of(
-                CopyPlan.Apply.patch(CopyPlan.Verb.RELEASE, key, RELEASE_PATCH, reason, copy));
+                CopyPlan.Apply.patch(
+                        CopyPlan.Verb.RELEASE,
+                        key,
+                        Document.empty().edit(patch -> ManagedMetadata.putRemoval(copy, patch)),
+                        reason,
+                        copy));
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.portolan.propagation.apply;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.WholeBudget;
 import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.resource.Document;
@@ -78,6 +79,7 @@ public final class TemplateSanitizer {
                         Set.of(
                                 ManagedMetadata.KEEP_FOR,
                                 ManagedMetadata.SHARE,
+                                WholeBudget.ANNOTATION,
                                 ManagedMetadata.CREATED_BY,
                                 ManagedMetadata.MUTATED));
             }

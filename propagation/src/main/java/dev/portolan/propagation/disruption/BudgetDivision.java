@@ -21,7 +21,7 @@ final class BudgetDivision {
      * @param takers the writable copies, in the order in which they get disruptions
      */
     static Map<ClusterName, Long> floors(FederatedBudget budget, List<BudgetCopy> takers) {
-        long[] grants = deal(budget.spare(), takers);
+        long[] grants = deal(budget.movable(), takers);
         long slack = budget.sum(BudgetCopy::guaranteed) - budget.desiredHealthy();
         Map<ClusterName, Long> floors = new HashMap<>();
         for (int i = 0; i < grants.length; i++) {

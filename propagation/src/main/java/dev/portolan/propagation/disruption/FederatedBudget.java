@@ -51,9 +51,16 @@ record FederatedBudget(
         return sum(BudgetCopy::healthy) - desiredHealthy();
     }
 
+    /** Returns the spare pods, less those that a copy holds which may not be written. */
+    long movable() {
+        return spare() - sum(copy -> copy.isWritable() ? 0 : copy.healthy() - copy.guaranteed());
+    }
+
     /** Returns true if there are disruptions, but too few for each member to get one. */
     boolean needsTurns() {
-        return isDivided && spare() > 0 && spare() < sum(copy -> Math.min(1, copy.evictable()));
+        return isDivided
+                && movable() > 0
+                && movable() < sum(copy -> copy.isWritable() ? Math.min(1, copy.evictable()) : 0);
     }
 
     /**

@@ -20,8 +20,6 @@ import java.util.stream.Collectors;
 /** The oracle of {@link ControlledPlanner}: it revises the plan of a {@link FullPlanner}. */
 final class FullControlledPlanner {
     private static final int MAX_REPORTED_PATHS = 10;
-    private static final Document RELEASE_PATCH =
-            Document.empty().edit(ManagedMetadata::putRemoval);
 
     private final ApplyContext context;
     private final SuspensionRule suspension;
@@ -93,7 +91,7 @@ final class FullControlledPlanner {
                     CopyPlan.Apply.patch(
                             CopyPlan.Verb.RELEASE,
                             key,
-                            RELEASE_PATCH,
+                            Document.empty().edit(patch -> ManagedMetadata.putRemoval(copy, patch)),
                             "its template or policy was deleted with onDelete: Keep",
                             copy));
         }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Maps;
 
 import dev.portolan.control.store.InMemoryStore;
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -183,6 +184,65 @@ class DisruptionBudgetTest {
                     .isGreaterThanOrEqualTo(4);
         }
         assertThat(evictions).isGreaterThan(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'maxUnavailable': 1",
+                "'minAvailable': '50%'",
+                "'minAvailable': 2, 'unhealthyPodEvictionPolicy': 'IfHealthyBudget'"
+            })
+    void aKeptCopyGetsTheWholeBudgetBack(String amount) {
+        deploy("Divide", 1, amount);
+        update(
+                BUDGET,
+                template()
+                        .edit(root ->
+                                root.withObject("/metadata/annotations")
+                                        .put("portolan.dev/on-delete", "Keep")));
+        Document written = template();
+
+        store.write(new Write.Delete(BUDGET, Optional.empty()));
+        store.write(
+                new Write.Delete(
+                        new ResourceKey(
+                                ResourceType.PLACEMENTS,
+                                BUDGET.namespace(),
+                                "web-poddisruptionbudget"),
+                        Optional.empty()));
+        settle();
+
+        for (ClusterName member : ALL) {
+            assertThat(copyIn(member).labels()).doesNotContainKey(ManagedMetadata.FEDERATION);
+            assertThat(copyIn(member).at("spec")).isEqualTo(written.at("spec"));
+        }
+    }
+
+    @Test
+    void theOthersTakeTurnsWithWhatASuspendedMemberLeaves() {
+        deploy("Divide", 3, "'minAvailable': 3");
+        ResourceKey suspended = ResourceKey.of(ResourceType.MEMBER_CLUSTERS, LON.value());
+        update(
+                suspended,
+                aCluster(LON.value())
+                        .document()
+                        .edit(root -> root.withObject("/spec").put("suspend", true)));
+        healthy.put(AMS, 1);
+        healthy.put(FRA, 2);
+        settle();
+
+        assertThat(holdersDuring(90)).containsAll(ALL);
+        assertThat(ALL.stream().mapToInt(this::allowedIn).sum()).isEqualTo(3);
+    }
+
+    private void update(ResourceKey key, Document content) {
+        store.write(
+                Write.update(
+                        key,
+                        content,
+                        store.get(key, ReadConsistency.LOCAL).orElseThrow().revision()));
+        settle();
     }
 
     private void deploy(String mode, int replicas, String amount) {
