@@ -190,13 +190,15 @@ final class ModelFederation implements CopyWriter {
     void advance(Duration duration) {
         driver.advance(duration);
         Map<ClusterName, MemberView> before;
+        int written;
         do {
+            written = writes.size();
             before = leader.views().all();
             Maps.filterKeys(members, name -> !stalledWatches.contains(name))
                     .values()
                     .forEach(member -> member.observe(snapshot(), leader.views()));
             driver.advance(Duration.ofMillis(300));
-        } while (!before.equals(leader.views().all()));
+        } while (writes.size() > written || !before.equals(leader.views().all()));
     }
 
     ApplyContext contextOf(ClusterName name) {

@@ -2,6 +2,7 @@ package dev.portolan.propagation.copies;
 
 import static dev.portolan.members.MemberTestManifests.json;
 
+import dev.portolan.model.policy.RolloutRule;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -130,7 +131,7 @@ final class RandomEdits {
         String rollout =
                 stages && random.nextInt(5) > 0
                         ? ", 'rollout': {'waves': [{'name': 'canary', 'clusters': {'clusterNames':"
-                                + " ['a']}}, {'name': 'rest'}]}"
+                                + " ['a']}}, {'name': 'others'}]}"
                         : "";
         put(
                 ResourceType.PLACEMENT_POLICIES,
@@ -233,6 +234,7 @@ final class RandomEdits {
     /** Keeps the status, as the API does. */
     private void put(ResourceType type, String text) {
         Document content = json(text);
+        var _ = RolloutRule.read(content); // An invalid rule would silently stage nothing.
         var key = new ResourceKey(type, content.namespace(), content.name());
         Optional<StoredObject> before = store.get(key, ReadConsistency.LOCAL);
         Document merged =
