@@ -125,6 +125,18 @@ public final class ObjectReferences {
         return keys;
     }
 
+    /** Returns the part of {@link #configurationOf} without which the pods start. */
+    public static SortedSet<ResourceKey> optionalConfigurationOf(Document workload) {
+        Document required =
+                workload.edit(root ->
+                        root.findParents("optional").stream()
+                                .filter(reference -> reference.path("optional").booleanValue())
+                                .forEach(reference -> ((ObjectNode) reference).removeAll()));
+        SortedSet<ResourceKey> keys = configurationOf(workload);
+        keys.removeAll(configurationOf(required));
+        return keys;
+    }
+
     /** Returns the objects that a pod spec names itself. */
     public static SortedSet<ResourceKey> inPodSpec(JsonNode podSpec, Namespace namespace) {
         return find(POD_REFERENCES, podSpec, namespace);

@@ -172,9 +172,14 @@ public record VersionContent(Part workload, SortedMap<ResourceKey, Part> configu
         return Sets.difference(configuration.keySet(), namedByTemplate());
     }
 
-    /** Returns true if the template names an object that is no part of this version. */
+    /**
+     * Returns true if this version runs without an object that its template names. Pods that
+     * require the object wait for it, or read the member's own.
+     */
     boolean lacks(ResourceKey key) {
-        return !configuration.containsKey(key) && namedByTemplate().contains(key);
+        return !configuration.containsKey(key)
+                && namedByTemplate().contains(key)
+                && ObjectReferences.optionalConfigurationOf(workload.content()).contains(key);
     }
 
     private Set<ResourceKey> namedByTemplate() {

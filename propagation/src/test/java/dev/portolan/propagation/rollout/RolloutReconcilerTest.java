@@ -302,7 +302,7 @@ class RolloutReconcilerTest {
 
     @Test
     void configurationThatIsCreatedForRunningPodsGoesThroughTheWaves() {
-        deployApiBeforeItsConfiguration();
+        deployApiBeforeItsConfiguration(/* optional= */ true);
         assertThat(lateData()).containsExactly("1", "none");
         federation.approve("api");
         assertThat(lateData()).containsOnly("1");
@@ -311,7 +311,7 @@ class RolloutReconcilerTest {
     @Test
     void aRollbackEmptiesConfigurationThatTheStableVersionLacks() {
         federation.policy("1h", "");
-        deployApiBeforeItsConfiguration();
+        deployApiBeforeItsConfiguration(/* optional= */ true);
         federation.unavailable.add("api");
         federation.settle();
         federation.passAfter(600);
@@ -322,19 +322,33 @@ class RolloutReconcilerTest {
     @Test
     void configurationThatPodsWaitForNeedsNoWaves() {
         federation.unavailable.add("api");
-        deployApiBeforeItsConfiguration();
+        deployApiBeforeItsConfiguration(/* optional= */ true);
         assertThat(lateData()).containsOnly("1");
         assertThat(federation.status("api").targetVersion()).isEqualTo(1);
     }
 
-    private void deployApiBeforeItsConfiguration() {
+    /** Healthy pods read the member's own object, which the new template adopts. */
+    @Test
+    void requiredConfigurationIsNeitherWithheldNorEmptied() {
+        federation.policy("1h", "");
+        deployApiBeforeItsConfiguration(/* optional= */ false);
+        federation.unavailable.add("api");
+        federation.settle();
+        federation.passAfter(600);
+        federation.settle();
+        assertThat(lateData()).containsOnly("1");
+        assertThat(federation.status("api").targetVersion()).isEqualTo(1);
+    }
+
+    private void deployApiBeforeItsConfiguration(boolean optional) {
         federation.deployment("api", "app:1");
         federation.edit(
                 ResourceType.DEPLOYMENTS,
                 "api",
                 root ->
                         root.withObject("/spec/template/spec/containers/0/envFrom/0/configMapRef")
-                                .put("name", "late"));
+                                .put("name", "late")
+                                .put("optional", optional));
         federation.place("api", 2, SETTINGS.replace("settings", "late"));
         federation.settle();
         federation.put(
