@@ -8,8 +8,8 @@ import dev.portolan.model.placement.OrdinalRange;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.placement.VolumeLocation;
-import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.policy.ReplicaRule;
+import dev.portolan.model.workload.MemberDemand;
 import dev.portolan.scheduler.divide.ReplicaAllocation;
 import dev.portolan.scheduler.explain.ClusterRanking;
 
@@ -115,7 +115,8 @@ final class OrdinalAssignment {
     private boolean isDivided() {
         return request.policy().spec().replicas().mode() == ReplicaRule.Mode.Divide
                 && request.volumes().stream().noneMatch(VolumeLocation::primary)
-                && !new Overrides(request.policy().spec().overrides()).setsOrdinals();
+                && request.workload().overridden().values().stream()
+                        .noneMatch(MemberDemand::setsOrdinals);
     }
 
     private boolean isUnchanged() {

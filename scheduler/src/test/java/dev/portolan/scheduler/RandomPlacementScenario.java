@@ -156,6 +156,7 @@ final class RandomPlacementScenario {
                                 NodeConstraints.NONE,
                                 List.of(),
                                 List.of(),
+                                /* setsOrdinals= */ false,
                                 Optional.empty()));
             }
         }

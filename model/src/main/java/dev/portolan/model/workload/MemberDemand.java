@@ -15,6 +15,7 @@ import java.util.Set;
  * @param replicas the count that applies if the policy duplicates the workload
  * @param request the resource requests of one pod
  * @param addedDependencies the objects that the copy refers to and the template does not
+ * @param setsOrdinals whether the overrides number the pods of a StatefulSet
  * @param failure a sentence that names rule and member, if the overrides cannot be applied
  */
 @RecordBuilder
@@ -24,6 +25,7 @@ public record MemberDemand(
         NodeConstraints nodeConstraints,
         List<VolumeRequirement> volumes,
         List<ResourceKey> addedDependencies,
+        boolean setsOrdinals,
         Optional<String> failure)
         implements MemberDemandBuilder.With {
     public MemberDemand {
@@ -39,6 +41,7 @@ public record MemberDemand(
                 workload.nodeConstraints(),
                 workload.volumes(),
                 List.of(),
+                /* setsOrdinals= */ false,
                 Optional.empty());
     }
 
@@ -51,6 +54,7 @@ public record MemberDemand(
                 copy.nodeConstraints(),
                 copy.volumes(),
                 copy.dependencies().stream().filter(key -> !common.contains(key)).toList(),
+                /* setsOrdinals= */ false,
                 Optional.empty());
     }
 
@@ -65,6 +69,7 @@ public record MemberDemand(
                 NodeConstraints.NONE,
                 List.of(),
                 List.of(),
+                /* setsOrdinals= */ false,
                 Optional.of(failure));
     }
 }

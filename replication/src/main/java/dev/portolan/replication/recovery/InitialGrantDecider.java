@@ -1,6 +1,8 @@
 package dev.portolan.replication.recovery;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.placement.Placement;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
@@ -11,7 +13,10 @@ import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Chooses the first primary of a volume group: the primary of the application's other groups, or
@@ -47,18 +52,21 @@ final class InitialGrantDecider {
                             + " has no volume agent (it does not serve VolumeGroup), so nothing is"
                             + " replicated; the workload stays with its data");
         }
-        long placedMemberCount =
-                context.view().placement().stream()
-                        .flatMap(placement -> placement.spec().clusters().stream())
-                        .filter(share -> share.replicas() > 0)
-                        .count();
-        if (placedMemberCount > 1) {
-            return waiting(
-                    timers,
-                    "the workload has volumes on "
-                            + placedMemberCount
-                            + " members, but protection needs a single primary; scale it down to"
-                            + " one member");
+        Optional<String> divided =
+                context.view()
+                        .placement()
+                        .flatMap(placement ->
+                                runsInSeveralMembers(placement)
+                                        .or(() ->
+                                                claimLeftBehind(
+                                                                placement,
+                                                                primary.get(),
+                                                                context.view().members())
+                                                        .filter(_ ->
+                                                                context.primaryOfOtherGroups(group)
+                                                                        .isEmpty())));
+        if (divided.isPresent()) {
+            return waiting(timers, divided.get());
         }
         Optional<String> excess = context.view().tooManyPods();
         if (excess.isPresent() && context.primaryOfOtherGroups(group).isEmpty()) {
@@ -94,6 +102,42 @@ final class InitialGrantDecider {
                                         + group.name().group()
                                         + " is "
                                         + primary.get()));
+    }
+
+    private static Optional<String> runsInSeveralMembers(Placement placement) {
+        long members =
+                placement.spec().clusters().stream().filter(share -> share.replicas() > 0).count();
+        return members > 1
+                ? Optional.of(
+                        "the workload has volumes on "
+                                + members
+                                + " members, but protection needs a single primary; scale it down"
+                                + " to one member")
+                : Optional.empty();
+    }
+
+    /**
+     * Describes a claim of a divided StatefulSet's stopped pod in another member. That pod would
+     * return in the primary with an empty claim, which a move would copy over its data.
+     */
+    static Optional<String> claimLeftBehind(
+            Placement placement, ClusterName primary, Map<ClusterName, MemberCluster> members) {
+        Map<ClusterName, Long> starts = placement.spec().ordinals();
+        Pattern ofPod =
+                Pattern.compile(
+                        ".+-" + Pattern.quote(placement.spec().workload().name()) + "-[0-9]+");
+        return starts.entrySet().stream()
+                .filter(start -> !start.getValue().equals(starts.get(primary)))
+                .flatMap(start -> Stream.ofNullable(members.get(start.getKey())))
+                .flatMap(member ->
+                        member.status().claimsIn(placement.namespace()).stream()
+                                .filter(
+                                        ofPod.asMatchPredicate()
+                                                .or(MemberCluster.Status.UNLISTED::equals))
+                                .map(claim ->
+                                        "%s has the claim %s of a stopped pod, which a move would overwrite; save its data, and delete it"
+                                                .formatted(member.name(), claim)))
+                .findFirst();
     }
 
     private static Optional<String> sharedClaim(ApplicationView view) {

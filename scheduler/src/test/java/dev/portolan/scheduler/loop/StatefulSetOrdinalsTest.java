@@ -111,6 +111,42 @@ class StatefulSetOrdinalsTest {
     }
 
     @Test
+    void anOverrideForAnotherStatefulSetRenumbersNoPod() {
+        scale(4);
+        harness.with(evenly().withOverride(numbering("other")));
+        assertThat(scale(2)).isEqualTo("aa");
+    }
+
+    @Test
+    void podsThatAnOverrideNumbersGrowInEveryMember() {
+        harness.with(evenly().withOverride(numbering("db")));
+        scale(4);
+        assertThat(scale(6)).isEqualTo("***");
+    }
+
+    private static String numbering(String statefulSet) {
+        return """
+        {'name': 'numbers', 'clusters': {'clusterNames': ['b']},
+         'resourceSelectors': [{'apiVersion': 'apps/v1', 'kind': 'StatefulSet', 'name': '%s'}],
+         'jsonPatch': [{'op': 'add', 'path': '/spec/ordinals', 'value': {'start': 100}}]}
+        """
+                .formatted(statefulSet);
+    }
+
+    @Test
+    void protectedPodsKeepTheirOrdinalsInEveryPrimary() {
+        harness.apply(SchedulingManifests.protectedApplication("db", "a", "a"));
+        assertThat(scale(2, 3)).isEqualTo("..aaa");
+        harness.apply(
+                withClaims(member("a"), List.of(2, 3, 4)),
+                SchedulingManifests.protectedApplication("db", "a", "b"));
+        assertThat(layout()).isEqualTo("..bbb");
+        assertThat(scale(2, 1)).isEqualTo("..b");
+        harness.apply(SchedulingManifests.protectedApplication("db", "a", "a"));
+        assertThat(scale(2, 4)).isEqualTo("..aaaa");
+    }
+
+    @Test
     void duplicatesHaveAllOrdinals() {
         scale(4);
         harness.with(aPolicy("all").selecting("apps/v1", "StatefulSet"));

@@ -115,13 +115,12 @@ public final class OverrideEvaluator {
         return switch (overrides.apply(template, member)) {
             case OverrideResult.Failed failed -> failure(failed.rule(), failed.problem());
             case OverrideResult.Applied(Document copy) ->
-                    mayChangeDemand
-                            ? read(copy, variant.lastPatchingRule())
-                            : _ -> MemberDemand.of(workload);
+                    mayChangeDemand ? read(copy, variant) : _ -> MemberDemand.of(workload);
         };
     }
 
-    private Function<ClusterName, MemberDemand> read(Document copy, String rule) {
+    private Function<ClusterName, MemberDemand> read(Document copy, Overrides.Variant variant) {
+        String rule = variant.lastPatchingRule();
         Workload overridden;
         try {
             boolean isRelabelled =
@@ -141,7 +140,9 @@ public final class OverrideEvaluator {
         if (overridden.isPinnedToVolumes(policy) && !workload.hasPersistentData()) {
             return failure(rule, Overrides.UNPINNED_CLAIM);
         }
-        MemberDemand demand = MemberDemand.ofCopy(overridden, workload);
+        MemberDemand demand =
+                MemberDemand.ofCopy(overridden, workload)
+                        .withSetsOrdinals(overrides.only(variant.rules()).setsOrdinals());
         if (demand.addedDependencies().size() > MAX_ADDED_DEPENDENCIES) {
             return failure(
                     rule, "it refers to more than " + MAX_ADDED_DEPENDENCIES + " further objects");
