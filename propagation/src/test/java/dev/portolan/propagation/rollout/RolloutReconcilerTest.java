@@ -144,7 +144,7 @@ class RolloutReconcilerTest {
                 "'clusters': {'exclude': ['a', 'b']},"
                         + " 'jsonPatch': [{'op': 'test', 'path': '', 'value': {}}]",
                 "'resourceSelectors': [{'apiVersion': 'apps/v1', 'kind': 'Deployment'},"
-                        + " {'apiVersion': '', 'kind': ''}]"
+                        + " {'apiVersion': 'v1', 'kind': 'Pod', 'name': '', 'namespace': ''}]"
             })
     void overrideWithEmptyValuesMakesOneVersion(String fields) {
         federation.policy("0s", "{'name': 'odd', " + fields + "}");
