@@ -8,7 +8,10 @@ import dev.portolan.model.resource.Json;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.DumperOptions.FlowStyle;
 import org.yaml.snakeyaml.DumperOptions.ScalarStyle;
+import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.comments.CommentLine;
+import org.yaml.snakeyaml.composer.Composer;
 import org.yaml.snakeyaml.emitter.Emitter;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
@@ -20,25 +23,40 @@ import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.parser.ParserImpl;
+import org.yaml.snakeyaml.reader.StreamReader;
+import org.yaml.snakeyaml.resolver.Resolver;
 
 import java.io.IOException;
-import java.io.StringReader;
-import java.io.StringWriter;
+import java.io.Writer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * A YAML document under a patch. It edits the syntax tree and constructs no values, so that scalars
  * such as {@code on}, {@code 0755} and {@code 1.10} keep their spelling, and aliases are not
- * expanded. Comments are dropped. Methods throw {@link OverrideException}. Not thread-safe.
+ * expanded. Only the opening comments stay. Methods throw {@link OverrideException}. Not
+ * thread-safe.
  */
 final class EmbeddedYaml {
     /** The emitter would quote and tag a number with a leading zero, unless a word precedes it. */
     private static final String ZERO_MARK = "portolanLeadingZero";
 
-    private final Yaml yaml = new Yaml();
+    /** The parser repeats the directive's prefix for every tag, which takes quadratic memory. */
+    private static final Pattern TAG_DIRECTIVE = Pattern.compile("(?m)^\\x{FEFF}*%TAG");
+
+    private static final Pattern LINE_BREAK = Pattern.compile("\\R");
+
+    /** Indentation can make the result thousands of times as long as the source. */
+    private static final int MAX_LENGTH = 1 << 20;
+
+    private final String header;
     private final LongConsumer charge;
     private Node root;
 
@@ -46,10 +64,13 @@ final class EmbeddedYaml {
      * @param charge receives the number of entries that a step copies
      */
     EmbeddedYaml(String text, LongConsumer charge) {
-
         this.charge = charge;
+        if (TAG_DIRECTIVE.matcher(text).find()) {
+            throw new OverrideException("the TAG directive is not supported");
+        }
+        header = headerOf(text);
         try {
-            Node parsed = yaml.compose(new StringReader(text));
+            Node parsed = new TreeReader(text).getSingleNode();
             root = parsed == null ? toNode(Json.mapper().createObjectNode()) : parsed;
         } catch (YAMLException | IllegalArgumentException e) {
             throw new OverrideException(
@@ -59,6 +80,20 @@ final class EmbeddedYaml {
                                     + " is invalid, or starts a second document"
                             : "the text has an invalid character, or too many levels or aliases");
         }
+    }
+
+    /**
+     * Programs recognize their files by lines such as {@code #cloud-config} and {@code %YAML 1.1}.
+     */
+    private static String headerOf(String text) {
+        String lines =
+                LINE_BREAK
+                        .splitAsStream(text)
+                        .filter(line -> !line.isBlank())
+                        .takeWhile(line -> line.startsWith("#") || line.startsWith("%YAML"))
+                        .map(line -> line + "\n")
+                        .collect(Collectors.joining());
+        return lines.lines().anyMatch(line -> line.startsWith("%")) ? lines + "---\n" : lines;
     }
 
     /** Applies an {@code add}, {@code remove} or {@code replace}. The path must not be empty. */
@@ -71,18 +106,29 @@ final class EmbeddedYaml {
     }
 
     String text() {
-        var text = new StringWriter();
+        var text = new BoundedText();
         var options = new DumperOptions();
         options.setSplitLines(false);
+        Set<String> anchors = new HashSet<>();
+        options.setAnchorGenerator(node -> uniqueAnchor(node, anchors));
         var emitter = new Emitter(text, options);
         try {
-            for (Event event : yaml.serialize(root)) {
+            for (Event event : new Yaml(options).serialize(root)) {
                 emitter.emit(markLeadingZero(event));
             }
         } catch (YAMLException | IOException e) {
             throw new OverrideException("the result cannot be written");
         }
-        return text.toString().replace(ZERO_MARK, "");
+        return header + text.written.toString().replace(ZERO_MARK, "");
+    }
+
+    /** A repeated name would redirect the aliases that follow it. */
+    private static String uniqueAnchor(Node node, Set<String> used) {
+        String name = node.getAnchor() == null ? "id" + used.size() : node.getAnchor();
+        while (!used.add(name)) {
+            name += "-" + used.size();
+        }
+        return name;
     }
 
     private static Event markLeadingZero(Event event) {
@@ -115,20 +161,14 @@ final class EmbeddedYaml {
         entries.replaceAll(
                 entry -> new NodeTuple(unshared(entry.getKeyNode()), entry.getValueNode()));
         String name = path.getMatchingProperty();
-        int index =
-                entries.stream()
-                        .map(entry ->
-                                entry.getKeyNode() instanceof ScalarNode key
-                                        && key.getValue().equals(name))
-                        .toList()
-                        .lastIndexOf(true);
+        int index = entries.stream().map(entry -> hasKey(entry, name)).toList().lastIndexOf(true);
         boolean isLast = path.tail().matches();
         if (index < 0 && isLast && op.equals("add")) {
             entries.add(new NodeTuple(string(name), value));
         } else if (index < 0) {
             return Optional.empty();
         } else if (isLast && op.equals("remove")) {
-            entries.remove(index);
+            entries.removeIf(entry -> hasKey(entry, name));
         } else {
             NodeTuple entry = entries.get(index);
             Optional<Node> child =
@@ -141,6 +181,10 @@ final class EmbeddedYaml {
             entries.set(index, new NodeTuple(entry.getKeyNode(), child.get()));
         }
         return Optional.of(new MappingNode(map.getTag(), entries, map.getFlowStyle()));
+    }
+
+    private static boolean hasKey(NodeTuple entry, String name) {
+        return entry.getKeyNode() instanceof ScalarNode key && key.getValue().equals(name);
     }
 
     private Optional<Node> editList(SequenceNode list, JsonPointer path, String op, Node value) {
@@ -207,5 +251,56 @@ final class EmbeddedYaml {
         boolean isWord = text.length() > 1 && Character.isLetter(text.charAt(0));
         return new ScalarNode(
                 Tag.STR, text, null, null, isWord ? ScalarStyle.PLAIN : ScalarStyle.DOUBLE_QUOTED);
+    }
+
+    /** Reads a tree that keeps its meaning when it is written. */
+    private static final class TreeReader extends Composer {
+        TreeReader(String text) {
+            super(
+                    new ParserImpl(new StreamReader(text), new LoaderOptions()),
+                    new Resolver(),
+                    new LoaderOptions());
+        }
+
+        @Override
+        protected Node composeKeyNode(MappingNode map) {
+            if (super.composeKeyNode(map) instanceof ScalarNode key) {
+                return key;
+            }
+            throw new OverrideException(
+                    "a key is a map or a list; quote placeholders such as {{ name }}");
+        }
+
+        /**
+         * The emitter would drop the tag of {@code !!str y}, which is then true to many parsers.
+         */
+        @Override
+        protected Node composeScalarNode(String anchor, List<CommentLine> comments) {
+            Event event = parser.peekEvent();
+            Node node = super.composeScalarNode(anchor, comments);
+            return event instanceof ScalarEvent scalar
+                            && scalar.isPlain()
+                            && Tag.STR.getValue().equals(scalar.getTag())
+                    ? string(scalar.getValue())
+                    : node;
+        }
+    }
+
+    private static final class BoundedText extends Writer {
+        private final StringBuilder written = new StringBuilder();
+
+        @Override
+        public void write(char[] characters, int offset, int length) {
+            if (written.length() + length > MAX_LENGTH) {
+                throw new OverrideException("the result is too long");
+            }
+            written.append(characters, offset, length);
+        }
+
+        @Override
+        public void flush() {}
+
+        @Override
+        public void close() {}
     }
 }

@@ -16,8 +16,10 @@ import dev.portolan.model.resource.ResourceType;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -136,12 +138,28 @@ public record Overrides(
         return list.isEmpty() ? NONE : new Overrides(list);
     }
 
-    /** Returns the rules of several policies, one after the other. */
+    /**
+     * Returns the rules of several policies, one after the other. Authors are recorded by name, so
+     * a rule whose name has another author already gets its position as a suffix.
+     */
     public static Overrides concat(List<Overrides> parts) {
         Map<String, PolicyAuthor> authors = new HashMap<>();
-        parts.forEach(part -> authors.putAll(part.authors));
-        return new Overrides(
-                parts.stream().flatMap(part -> part.rules.stream()).toList(), false, authors);
+        Set<String> names = new HashSet<>();
+        List<OverrideRule> rules = new ArrayList<>();
+        for (Overrides part : parts) {
+            for (OverrideRule rule : part.rules) {
+                PolicyAuthor author = part.authors.get(rule.name());
+                String name = rule.name();
+                while (!names.add(name) && !Objects.equals(author, authors.get(name))) {
+                    name += "#" + (rules.size() + 1);
+                }
+                rules.add(name.equals(rule.name()) ? rule : rule.withName(name));
+                if (author != null) {
+                    authors.put(name, author);
+                }
+            }
+        }
+        return new Overrides(rules, false, authors);
     }
 
     /** Returns the same rules with one author. */

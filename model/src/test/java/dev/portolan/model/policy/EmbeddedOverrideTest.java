@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 
@@ -16,6 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
 
 /** Tests patches of the documents in strings. In the tables, {@code ;} ends a line. */
 class EmbeddedOverrideTest {
@@ -34,6 +37,12 @@ class EmbeddedOverrideTest {
                     YAML | a: &s {k: 1};b: *s; | remove | /a | 'value':null | b: &s {k: 1};
                     YAML | - 1;- 2; | add | /- | 'value':{'key':3} | - 1;- 2;- key: 3;
                     YAML | - 1;- 2; | remove | /0 | 'value':null | - 2;
+                    YAML | a: &id001 {k: 1, m: 5};b: *id001;c: *id001; | replace | /b/k | 'value':2 | a: &id001 {k: 1, m: &id1 5};b: {k: 2, m: *id1};c: *id001;
+                    YAML | a: &id1 {k: 1, m: 5};b: *id1;c: *id1; | replace | /b/k | 'value':2 | a: &id1 {k: 1, m: &id1-1 5};b: {k: 2, m: *id1-1};c: *id1;
+                    YAML | a: 1;b: !!str y;a: 2; | remove | /a | 'value':null | b: "y";
+                    YAML | a: 1;b: {c: , d: 1}; | remove | /a | 'value':null | b: {c: !!null '', d: 1};
+                    YAML | #cloud-config;a: 1; | replace | /a | 'value':2 | #cloud-config;a: 2;
+                    YAML | %YAML 1.1;---;a: 1; | replace | /a | 'value':2 | %YAML 1.1;---;a: 2;
                     YAML | `` | add | /ab~1c | 'value':1 | ab/c: 1;
                     JSON | [{"a": 1.10, "b": 12345678901234567890}] | add | /0/c | 'value':'x' | [{"a":1.10,"b":12345678901234567890,"c":"x"}]
                     """)
@@ -59,6 +68,9 @@ class EmbeddedOverrideTest {
                     YAML | hunter2 | does not exist
                     YAML | - hunter2 | does not exist
                     JSON | {"a": hunter2} | not one valid document
+                    YAML | %TAG ! !hunter2;---;a: !b c | TAG directive
+                    YAML | a: {{ hunter2 }} | quote placeholders
+                    JSON | {};{"a": "hunter2"} | not one valid document
                     JSON | "hunter2" | neither an object nor a list
                     """)
     void failsWithoutQuotingTheText(String format, String text, String problem) {
@@ -89,6 +101,31 @@ class EmbeddedOverrideTest {
         assertThat(apply("ConfigMap", "a: 1\n".repeat(50_000), "YAML", ADD))
                 .asString()
                 .contains("cost limit");
+    }
+
+    @Test
+    void stopsWritingAResultThatIndentationInflates() {
+        String text = "a: " + "[".repeat(45) + "'" + "x\n\n".repeat(30_000) + "x'" + "]".repeat(45);
+
+        assertThat(apply("ConfigMap", text, "YAML", ADD)).asString().contains("too long");
+    }
+
+    @Test
+    void rulesOfTheSameNameKeepTheirOwnAuthors() {
+        var ann = new PolicyAuthor("ann", List.of());
+        var bob = new PolicyAuthor("bob", List.of());
+        Overrides rule = rules("/data/f", "YAML", ADD);
+
+        Overrides all =
+                Overrides.concat(
+                        List.of(
+                                rule.writtenBy(Optional.of(ann)),
+                                rule.writtenBy(Optional.of(bob)),
+                                rule));
+
+        assertThat(all.rules())
+                .map(each -> all.authors().get(each.name()))
+                .containsExactly(ann, bob, null);
     }
 
     @Test
