@@ -211,7 +211,13 @@ final class LeaderLoops implements AutoCloseable {
         InstantSource clock = environment.clock();
         var volumes =
                 new ReplicationControllers.Ports(
-                        store, members.port(), control.epochs(), ports.placement(), events, clock);
+                        store,
+                        members.port(),
+                        control.epochs(),
+                        ports.placement(),
+                        api.copies(),
+                        events,
+                        clock);
         List<Controller<?>> controllers = new ArrayList<>(members.controllers());
         controllers.addAll(ReplicationControllers.of(volumes, environment.timing().replication()));
         controllers.add(GlobalNameStatusController.of(clock));

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
+import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
@@ -150,25 +151,39 @@ final class DrillRunner implements Reconciler<ResourceKey> {
         ClusterName member = drill.drillMember().orElseThrow();
         return switch (overridden(template, view, member)) {
             case OverrideResult.Failed failed -> blocked(drill, failed.message());
-            case OverrideResult.Applied(Document workload) -> step(drill, view, workload, member);
+            case OverrideResult.Applied(Document workload) ->
+                    DrillDecider.checkIsolation(drill, workload, ports.clock().instant())
+                            .orElseGet(() -> step(drill, view, workload, member));
         };
     }
 
     /** Returns the workload as it would run in the member after a failover. */
     private OverrideResult overridden(Document workload, ApplicationView view, ClusterName member) {
         MemberCluster cluster = view.members().get(member);
+        if (cluster == null) {
+            return new OverrideResult.Applied(workload);
+        }
+        Optional<Document> stored =
+                view.placement().flatMap(Placement::policyKey).flatMap(this::template);
         Overrides ofPlacement =
-                view.placement()
-                        .flatMap(Placement::policyKey)
-                        .flatMap(this::template)
-                        .flatMap(Overrides::readPolicy)
+                stored.flatMap(Overrides::readPolicy)
                         .map(policy -> Overrides.forPlaced(policy, workload))
-                        .orElse(Overrides.NONE);
-        return cluster == null
-                ? new OverrideResult.Applied(workload)
-                : OverridePolicies.in(workload.namespace(), ports.store())
-                        .after(ofPlacement, workload)
-                        .apply(workload, cluster);
+                        .orElse(Overrides.NONE)
+                        .writtenBy(stored.flatMap(PolicyAuthor::of));
+        Overrides all =
+                OverridePolicies.in(workload.namespace(), ports.store())
+                        .after(ofPlacement, workload);
+        OverrideResult result = all.apply(workload, cluster);
+        if (result instanceof OverrideResult.Failed) {
+            return result;
+        }
+        Overrides.Variant variant = all.variantFor(cluster);
+        return Optional.of(all.only(variant.rules()))
+                .filter(rules -> !rules.authors().isEmpty())
+                .flatMap(rules -> ports.admission().denial(workload, rules, cluster))
+                .<OverrideResult>map(denial ->
+                        new OverrideResult.Failed(variant.lastPatchingRule(), member, denial))
+                .orElse(result);
     }
 
     private Status blocked(RecoveryOperation drill, String message) {

@@ -10,6 +10,7 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.placement.PlacementPreview;
+import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
@@ -45,6 +46,7 @@ public final class ReplicationControllers {
             MemberPort members,
             EpochStore epochs,
             PlacementPreview placements,
+            CopyAdmission admission,
             EventSink events,
             InstantSource clock) {
         Optional<StoredObject> get(ResourceKey key) {

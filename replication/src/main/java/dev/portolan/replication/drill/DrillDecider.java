@@ -106,11 +106,22 @@ public final class DrillDecider {
         if (isMoving(view)) {
             return reject("Busy", "the application is failing over or moving", now);
         }
-        return workload.get().at("spec", "template", "spec", "hostNetwork").asBoolean()
-                ? reject(
-                        "NotIsolated",
-                        "the pods use hostNetwork, to which no NetworkPolicy applies",
-                        now)
+        return checkIsolation(drill, workload.get(), now);
+    }
+
+    /**
+     * Fails a drill whose pods could reach production, as an override or a later edit may let them.
+     */
+    public static Optional<Status> checkIsolation(
+            RecoveryOperation drill, Document workload, Instant now) {
+        return workload.at("spec", "template", "spec", "hostNetwork").asBoolean()
+                ? Optional.of(
+                        drill.status()
+                                .failed(
+                                        "NotIsolated",
+                                        "the pods use hostNetwork, to which no NetworkPolicy"
+                                            + " applies",
+                                        now))
                 : Optional.empty();
     }
 

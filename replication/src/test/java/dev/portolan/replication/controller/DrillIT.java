@@ -210,6 +210,45 @@ class DrillIT {
     }
 
     @Test
+    void startsOverriddenPodsOnlyOnceAdmissionAllowsThem() {
+        enableByOverride("hostPID");
+        bed.denial = Optional.of("hostPID is forbidden");
+        bed.request("d", KEPT);
+        assertThat(bed.operation("d").message())
+                .contains("OverridePolicy/o/r", "hostPID is forbidden");
+        assertThat(bed.writes).isEmpty();
+
+        bed.denial = Optional.empty();
+        bed.run(1);
+        bed.restored("data", 4, "");
+        bed.restored("data.1", 4, "");
+        assertThat(bed.objects("Pod"))
+                .extracting(pod -> pod.at("spec", "hostPID").asBoolean())
+                .containsExactly(true, true);
+    }
+
+    @Test
+    void failsIfAnOverrideEndsTheIsolation() {
+        enableByOverride("hostNetwork");
+        bed.request("d", KEPT);
+
+        assertThat(bed.operation("d").reason()).isEqualTo("NotIsolated");
+        assertThat(bed.writes).isEmpty();
+    }
+
+    private void enableByOverride(String podField) {
+        bed.store.put(
+                new ResourceKey(ResourceType.OVERRIDE_POLICIES, DrillTestbed.SHOP, "o"),
+                json(
+                        """
+                        {'metadata': {'namespace': 'shop', 'name': 'o'}, 'status': {'author': {'user': 'ann'}},
+                         'spec': {'resourceSelectors': [{'apiVersion': 'apps/v1', 'kind': 'StatefulSet'}],
+                          'overrides': [{'name': 'r', 'jsonPatch': [{'op': 'add', 'path': '/spec/template/spec/%s', 'value': true}]}]}}
+                        """
+                                .formatted(podField)));
+    }
+
+    @Test
     void rejectsASecondDrill() {
         bed.request("d", KEPT);
         bed.request("another", KEPT);

@@ -66,6 +66,7 @@ final class DrillTestbed implements MemberPort, AutoCloseable {
     Instant now = Instant.parse("2026-03-01T03:00:00Z");
     volatile boolean reachable = true;
     String refusedKind = "";
+    Optional<String> denial = Optional.empty();
 
     private final Map<ResourceKey, Document> lon = new ConcurrentSkipListMap<>();
     private final FakeEpochs epochs = new FakeEpochs();
@@ -142,6 +143,7 @@ final class DrillTestbed implements MemberPort, AutoCloseable {
                         this,
                         epochs,
                         _ -> new PlacementPreview.NotSelected("no policy"),
+                        (_, _, _) -> denial,
                         sink,
                         () -> now);
         driver =

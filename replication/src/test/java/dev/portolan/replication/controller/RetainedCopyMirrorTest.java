@@ -8,6 +8,7 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.placement.PlacementPreview;
+import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.StoredObject;
@@ -51,6 +52,7 @@ final class RetainedCopyMirrorTest {
                         new FakeVolumeMemberPort(Map.of(FRA, fra)),
                         new FakeEpochs(),
                         _ -> new PlacementPreview.NotSelected("no policy"),
+                        CopyAdmission.NONE,
                         (_, _, _, _) -> {},
                         () -> Instant.EPOCH.plus(driver.elapsed()));
         driver =

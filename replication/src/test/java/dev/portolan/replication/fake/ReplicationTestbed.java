@@ -17,6 +17,7 @@ import dev.portolan.model.placement.PlacementPreview;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.placement.Plan;
+import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
@@ -241,6 +242,7 @@ public final class ReplicationTestbed implements AutoCloseable {
                         new FakeVolumeMemberPort(members),
                         epochs,
                         _ -> preview(),
+                        CopyAdmission.NONE,
                         sink,
                         clock);
         var options =
