@@ -13,6 +13,7 @@ import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.access.RuleResolver;
 import dev.portolan.model.access.UserInfo;
+import dev.portolan.model.policy.HelmMetadata;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.ResourceSelector;
 import dev.portolan.model.policy.WorkloadAffinityTerm;
@@ -152,32 +153,42 @@ final class PolicyAuthorizer {
     }
 
     /**
-     * Requires {@code bind} or {@code escalate} to write a role or binding that a policy already
-     * propagates. Holding its permissions here is not enough, because that proves nothing about the
-     * caller's permissions in a member cluster.
+     * Requires {@code bind} or {@code escalate} to write a role, a binding or an interceptor of
+     * requests that a policy already propagates. Holding a role's permissions here proves nothing
+     * about the caller's permissions in a member cluster.
+     *
+     * @return the object to store; without that verb, a part of a Helm release is marked so that a
+     *     later policy for the release leaves it out
      */
-    void checkSelectedRbac(ObjectWrite write) {
-        requireIfSelected(write, EscalationCheck.bypassPermission(write));
+    Document authorizeGrant(ObjectWrite write) {
+        Optional<AccessRequest.Resource> missing =
+                permissionToGrant(write)
+                        .filter(permission -> !rbacAuthorizer.allows(write.caller(), permission));
+        missing.ifPresent(permission -> requireIfSelected(write, permission));
+        return missing.isPresent() && HelmMetadata.releaseOf(write.object()).isPresent()
+                ? write.object()
+                        .edit(root ->
+                                root.withObject("/metadata/annotations")
+                                        .put(HelmMetadata.UNAPPROVED_WRITER, write.caller().user()))
+                : write.object();
     }
 
-    /**
-     * Requires {@code escalate} to write an admission policy, a binding or a webhook configuration
-     * that a policy propagates. In a member cluster, these read and decide the writes of all its
-     * users.
-     */
-    void checkSelectedAdmission(ObjectWrite write) {
-        if (write.type().group().equals(ResourceType.ADMISSION_GROUP)) {
-            requireIfSelected(
-                    write,
-                    AccessRequest.Resource.of("escalate", write.type(), Namespace.NONE)
-                            .withName(write.key().name()));
+    private static Optional<AccessRequest.Resource> permissionToGrant(ObjectWrite write) {
+        if (EscalationCheck.appliesTo(write)) {
+            return Optional.of(EscalationCheck.bypassPermission(write));
         }
+        return interceptsRequests(write.type())
+                ? Optional.of(AccessRequest.Resource.of("escalate", write.key()))
+                : Optional.empty();
+    }
+
+    /** In a member, admission rules and APIServices read and decide the requests of all users. */
+    private static boolean interceptsRequests(ResourceType type) {
+        return type.group().equals(ResourceType.ADMISSION_GROUP)
+                || type.group().equals("apiregistration.k8s.io");
     }
 
     private void requireIfSelected(ObjectWrite write, AccessRequest.Resource bypassPermission) {
-        if (rbacAuthorizer.allows(write.caller(), bypassPermission)) {
-            return;
-        }
         List<Document> policies =
                 new ArrayList<>(
                         objectLister.list(ResourceType.CLUSTER_PLACEMENT_POLICIES, Namespace.NONE));
@@ -272,8 +283,7 @@ final class PolicyAuthorizer {
                     AccessRequest.Resource.of("bind", ResourceType.CLUSTER_ROLES, namespace),
                     AccessRequest.Resource.of("bind", ResourceType.ROLES, namespace));
         }
-        return type.group().equals(RuleResolver.RBAC_GROUP)
-                        || type.group().equals(ResourceType.ADMISSION_GROUP)
+        return type.group().equals(RuleResolver.RBAC_GROUP) || interceptsRequests(type)
                 ? List.of(create, AccessRequest.Resource.of("escalate", type, namespace))
                 : List.of(create);
     }

@@ -97,7 +97,6 @@ public final class WriteAuthorizer {
             checkRecoveryOperation(write);
             checkCredentials(write);
             checkPriorityClass(write);
-            policyAuthorizer.checkSelectedAdmission(write);
             checkRelease(write);
             checkReservation(write);
             checkOwners(write);
@@ -107,7 +106,6 @@ public final class WriteAuthorizer {
         }
         if (EscalationCheck.appliesTo(write)) {
             escalation.check(write);
-            policyAuthorizer.checkSelectedRbac(write);
         }
         escalation.checkPlaceGrant(write);
         if (write.type().equals(ResourceType.ROLLOUTS)) {
@@ -118,7 +116,7 @@ public final class WriteAuthorizer {
         }
         return PolicyAuthorizer.isPolicy(write.type())
                 ? policyAuthorizer.authorize(write, warnings)
-                : write.object();
+                : policyAuthorizer.authorizeGrant(write);
     }
 
     /** Returns true if the caller has a permission. */

@@ -10,17 +10,26 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The checks of ConfigMaps, Secrets, quotas, limit ranges and RBAC objects. */
+/** The checks of ConfigMaps, Secrets, quotas, limit ranges, APIServices and RBAC objects. */
 final class ConfigurationChecks {
     static final Map<String, Rule> BY_NAME =
             Map.of(
-                    "configMapData", ConfigurationChecks::configMapData,
-                    "secretData", ConfigurationChecks::secretData,
-                    "quotaLimits", ConfigurationChecks::quotaLimits,
-                    "limitRangeItem", ConfigurationChecks::limitRangeItem,
-                    "namespacedRule", rule -> policyRule(rule, true),
-                    "clusterRule", rule -> policyRule(rule, false),
-                    "clusterSubject", ConfigurationChecks::clusterSubject);
+                    "configMapData",
+                    ConfigurationChecks::configMapData,
+                    "apiService",
+                    ConfigurationChecks::apiService,
+                    "secretData",
+                    ConfigurationChecks::secretData,
+                    "quotaLimits",
+                    ConfigurationChecks::quotaLimits,
+                    "limitRangeItem",
+                    ConfigurationChecks::limitRangeItem,
+                    "namespacedRule",
+                    rule -> policyRule(rule, true),
+                    "clusterRule",
+                    rule -> policyRule(rule, false),
+                    "clusterSubject",
+                    ConfigurationChecks::clusterSubject);
 
     private static final int MAX_DATA_BYTES = 1024 * 1024;
     private static final Map<String, List<String>> KEYS_BY_SECRET_TYPE =
@@ -45,6 +54,13 @@ final class ConfigurationChecks {
                     "(requests\\.|limits\\.)?(cpu|memory|ephemeral-storage|hugepages-.*)|requests\\.storage");
 
     private ConfigurationChecks() {}
+
+    private static void apiService(Field service) {
+        String name = service.get("spec.version").text() + "." + service.get("spec.group").text();
+        if (!service.get("metadata.name").is(name)) {
+            service.get("metadata.name").invalid("must be the version and the group: " + name);
+        }
+    }
 
     private static void configMapData(Field configMap) {
         Field data = configMap.get("data");

@@ -22,7 +22,7 @@ omitZero: [
   v1.Probe.periodSeconds, successThreshold, v1.Probe.failureThreshold, v1.ServicePort.targetPort, number,
   v1.AWSElasticBlockStoreVolumeSource.partition, v1.GCEPersistentDiskVolumeSource.partition, core.v1.Event.count,
   readOnly, stdin, stdinOnce, tty, hostNetwork, hostPID, hostIPC, paused, publishNotReadyAddresses, globalDefault,
-  unschedulable, chapAuthDiscovery, chapAuthSession, sslEnabled]
+  unschedulable, chapAuthDiscovery, chapAuthSession, sslEnabled, insecureSkipTLSVerify]
 keepZero: [v1.AzureDiskVolumeSource.readOnly, v1.CSIVolumeSource.readOnly]
 
 # A field manager owns these objects when they are set by default. All other default objects always exist.
@@ -93,6 +93,16 @@ definitions:
   v1.PersistentVolumeSpec: {set: {persistentVolumeReclaimPolicy: Retain, volumeMode: Filesystem}}
   v1.PersistentVolumeStatus: {set: {phase: Pending}}
   v1.StorageClass: {set: {reclaimPolicy: Delete, volumeBindingMode: Immediate}}
+  v1.CSIDriver: {set: {spec: {}}}
+  v1.CSIDriverSpec:
+    set:
+      attachRequired: true
+      fsGroupPolicy: ReadWriteOnceWithFSType
+      podInfoOnMount: false
+      requiresRepublish: false
+      seLinuxMount: false
+      storageCapacity: false
+      volumeLifecycleModes: [Persistent]
 
   # Workloads
   v1.Deployment: {set: {spec: {}, status: {}}}
@@ -183,6 +193,8 @@ definitions:
   v1.NetworkPolicyPort: {set: {protocol: TCP}}
 
   # Configuration and access
+  v1.APIService: {set: {spec: {}, status: {}}}
+  apiregistration.v1.ServiceReference: {set: {port: 443}}
   v1.Namespace: {set: {spec: {}}}
   v1.Secret: {set: {type: Opaque}}
   v1.LimitRange: {set: {spec: {}}}

@@ -407,6 +407,16 @@ kinds:
       - {name: AllowVolumeExpansion, jsonPath: .allowVolumeExpansion, ifAbsent: "false", description: Whether volumes can grow.}
       - Age
 
+  - kind: CSIDriver
+    apiVersion: storage.k8s.io/v1
+    plural: csidrivers
+    scope: Cluster
+    columns:
+      - Name
+      - {name: AttachRequired, jsonPath: .spec.attachRequired, description: Whether volumes are attached before they are mounted.}
+      - {name: Modes, jsonPath: ".spec.volumeLifecycleModes[*]", description: Kinds of volume that the driver supports.}
+      - Age
+
   - kind: EndpointSlice
     apiVersion: discovery.k8s.io/v1
     plural: endpointslices
@@ -488,6 +498,18 @@ kinds:
     categories: [api-extensions]
     subresources: [status]
     columns: [Name, Created At]
+
+  # A template only: the control cluster has no aggregation layer.
+  - kind: APIService
+    apiVersion: apiregistration.k8s.io/v1
+    plural: apiservices
+    scope: Cluster
+    categories: [api-extensions]
+    subresources: [status]
+    columns:
+      - Name
+      - {name: Service, jsonPath: .spec.service.name, ifEmpty: Local, description: Service that serves the API in a member.}
+      - Age
 
   # Reviews, which are evaluated and never stored.
   - {kind: TokenReview, apiVersion: authentication.k8s.io/v1, plural: tokenreviews, scope: Cluster, columns: []}

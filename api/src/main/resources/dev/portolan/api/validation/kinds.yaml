@@ -127,6 +127,15 @@ v1.IngressTLS: {hosts: each:wildcardHost, secretName: subdomain}
 v1.HTTPIngressRuleValue: {paths: required}
 v1.HTTPIngressPath: {$: ingressPath, pathType: "required enum(Exact,ImplementationSpecific,Prefix)"}
 v1.IngressBackend: {$: ingressBackend, service: opaque}
+v1.APIService: {$: apiService}
+v1.APIServiceSpec:
+  group: required subdomain
+  version: required dnsLabel
+  groupPriorityMinimum: range(1,20000)
+  versionPriority: range(1,1000)
+  caBundle: unless(service):invalid
+  insecureSkipTLSVerify: unless(service):invalid if(caBundle):invalid
+apiregistration.v1.ServiceReference: {namespace: required, name: required, port: port}
 v1.IngressClassSpec: {controller: required maxLength(250) domainPrefixedPath immutable}
 v1.IngressClassParametersReference:
   apiGroup: subdomain

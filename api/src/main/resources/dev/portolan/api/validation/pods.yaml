@@ -175,6 +175,13 @@ v1.PersistentVolumeSpec:
   volumeMode: enum(Block,Filesystem) at(/volumeMode):immutable
   nodeAffinity: if(local):present
 v1.VolumeNodeAffinity: {required: present}
+v1.CSIDriverSpec:
+  attachRequired: immutable
+  fsGroupPolicy: enum(File,None,ReadWriteOnceWithFSType)
+  nodeAllocatableUpdatePeriodSeconds: min(10)
+  tokenRequests: unique(audience)
+  volumeLifecycleModes: each:enum(Persistent,Ephemeral) immutable
+storage.v1.TokenRequest: {audience: any, expirationSeconds: min(600)}
 v1.StorageClass:
   provisioner: required driverQualifiedName frozen
   parameters: frozen

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.access.PolicyAuthor;
+import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
@@ -156,6 +157,46 @@ final class TenantWritesTest {
                 "PATCH",
                 BINDINGS + "/friend-view",
                 "{'metadata':{'annotations':{'helm.sh/hook':'test'}}}");
+    }
+
+    @Test
+    void aLaterPolicyForAReleaseLeavesOutATenantsBindingUntilItIsApproved() {
+        String path = BINDINGS + "/friend-view";
+        String approve = "{'metadata':{'annotations':{'portolan.dev/unapproved-writer':null}}}";
+        api.expect(201, "ada", "POST", BINDINGS, binding("friend", "view"));
+        api.expect(
+                200, "ada", "PATCH", path, "{'metadata':{'annotations':{'helm.sh/hook':'test'}}}");
+        api.expect(200, "ada", "PATCH", path, approve);
+        api.expect(200, "root", "PATCH", path, "{'metadata':{'labels':{'a':'b'}}}");
+        PlacementPolicy policy =
+                PlacementPolicy.read(
+                        api.expect(
+                                        201,
+                                        "root",
+                                        "POST",
+                                        "/apis/portolan.dev/v1alpha1/clusterplacementpolicies",
+                                        "{'metadata':{'name':'p'},'spec':{'resourceSelectors':[{'helmRelease':'web','namespace':'default'}]}}")
+                                .json());
+
+        assertThat(policy.selects(api.expect(200, "root", "GET", path, "").json())).isFalse();
+        api.expect(403, "ada", "PATCH", path, approve);
+        assertThat(policy.selects(api.expect(200, "root", "PATCH", path, approve).json())).isTrue();
+    }
+
+    @Test
+    void propagatingAnApiServiceNeedsTheVerbEscalate() {
+        String policies = "/apis/portolan.dev/v1alpha1/clusterplacementpolicies";
+        String policy = policy("apiregistration.k8s.io/v1", "APIService", "");
+        String services = "/apis/apiregistration.k8s.io/v1/apiservices";
+        String service =
+                "{'metadata':{'name':'v1.a.io'},'spec':{'group':'a.io','version':'v1','groupPriorityMinimum':1,'versionPriority':1}}";
+        grant("otto", "create", "*", RBAC + "clusterrolebindings");
+        api.expect(403, "otto", "POST", policies, policy);
+        api.expect(201, "root", "POST", policies, policy);
+        api.expect(403, "otto", "POST", services, service);
+        grant("otto", "escalate", "apiservices", RBAC + "clusterrolebindings");
+        api.expect(422, "otto", "POST", services, service.replace("v1.a.io", "v1.b.io"));
+        api.expect(201, "otto", "POST", services, service);
     }
 
     @Test

@@ -127,7 +127,11 @@ public record ReleaseStatus(int revision, String helmStatus, int objects, List<P
                                         || placements.stream()
                                                 .anyMatch(placement -> brings(placement, template))
                                 ? List.of()
-                                : List.of("no policy selects it; see `portolan policy suggest`"));
+                                : List.of(
+                                        HelmMetadata.missingApproval(template.content())
+                                                .orElse(
+                                                        "no policy selects it; see `portolan policy"
+                                                                + " suggest`")));
     }
 
     private static boolean brings(Placement placement, StoredObject template) {

@@ -12,6 +12,13 @@ import java.util.Optional;
 public final class HelmMetadata {
     public static final String RELEASE_NAME = "meta.helm.sh/release-name";
     public static final String RELEASE_NAMESPACE = "meta.helm.sh/release-namespace";
+
+    /**
+     * The annotation that keeps an object out of its release's policy. The API server sets it to
+     * the name of a writer who may not grant in a member what the object grants.
+     */
+    public static final String UNAPPROVED_WRITER = "portolan.dev/unapproved-writer";
+
     private static final String HOOK = "helm.sh/hook";
 
     private HelmMetadata() {}
@@ -43,6 +50,14 @@ public final class HelmMetadata {
         return object.has("metadata", "annotations", HOOK);
     }
 
+    /** Returns the reason why no release selects an object; empty if it needs no approval. */
+    public static Optional<String> missingApproval(Document object) {
+        return object.optionalText("metadata", "annotations", UNAPPROVED_WRITER)
+                .map(writer ->
+                        "its writer \"%s\" lacks the verb bind or escalate, so no helmRelease selects it; to approve it, an administrator removes the annotation %s"
+                                .formatted(writer, UNAPPROVED_WRITER));
+    }
+
     /**
      * Returns true if an object is part of a release. Beyond the release's namespace, only system
      * namespaces and the cluster scope count, where the API server checks the writer.
@@ -51,6 +66,7 @@ public final class HelmMetadata {
         Namespace own = object.namespace();
         boolean isInside = own.equals(namespace);
         return (isInside || own.isNone() || own.isSystem())
+                && !object.has("metadata", "annotations", UNAPPROVED_WRITER)
                 && releaseOf(object)
                         .filter(ref ->
                                 ref.namespace().isNone() || ref.namespace().equals(namespace))

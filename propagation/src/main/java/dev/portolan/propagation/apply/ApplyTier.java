@@ -16,7 +16,12 @@ public enum ApplyTier {
     WORKLOADS;
 
     private static final Set<String> FOUNDATION_PLURALS =
-            Set.of("namespaces", "customresourcedefinitions", "storageclasses", "priorityclasses");
+            Set.of(
+                    "namespaces",
+                    "customresourcedefinitions",
+                    "storageclasses",
+                    "csidrivers",
+                    "priorityclasses");
 
     public static ApplyTier of(ResourceType type) {
         if (FOUNDATION_PLURALS.contains(type.plural())) {

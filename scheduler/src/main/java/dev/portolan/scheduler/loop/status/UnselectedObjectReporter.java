@@ -2,6 +2,7 @@ package dev.portolan.scheduler.loop.status;
 
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.policy.HelmMetadata;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -94,7 +95,11 @@ public final class UnselectedObjectReporter {
                                 + object.content().kind()
                                 + ", so it applies only in the control cluster")
                 : new SchedulingEffect.RecordEvent(
-                        object, Severity.Warning, REASON, message(object.content()));
+                        object,
+                        Severity.Warning,
+                        REASON,
+                        HelmMetadata.missingApproval(object.content())
+                                .orElseGet(() -> message(object.content())));
     }
 
     public Optional<Instant> nextDeadline() {

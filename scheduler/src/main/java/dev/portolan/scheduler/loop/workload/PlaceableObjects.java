@@ -31,12 +31,12 @@ public final class PlaceableObjects {
     private static final Set<ResourceType> EXCLUDED_TYPES =
             Set.of(ResourceType.NODES, ResourceType.EVENTS, ResourceType.ENDPOINT_SLICES);
 
-    /** API groups whose objects need no policy of their own, so they get no event. */
-    private static final Set<String> CONTROL_PLANE_GROUPS =
-            Set.of("apiextensions.k8s.io", "apiregistration.k8s.io");
-
+    /** Types whose objects need no policy of their own, so they get no event. */
     private static final Set<ResourceType> CONTROL_PLANE_TYPES =
-            Set.of(ResourceType.NAMESPACES, ResourceType.SERVICE_ACCOUNTS);
+            Set.of(
+                    ResourceType.NAMESPACES,
+                    ResourceType.SERVICE_ACCOUNTS,
+                    ResourceType.CUSTOM_RESOURCE_DEFINITIONS);
 
     private static final ResourceKey SYSTEM_NAMESPACE_KEY =
             ResourceKey.of(ResourceType.NAMESPACES, Namespace.SYSTEM.name());
@@ -91,8 +91,6 @@ public final class PlaceableObjects {
     }
 
     public static boolean shouldWarnIfUnselected(ResourceKey key) {
-        return canBePlaced(key)
-                && !CONTROL_PLANE_GROUPS.contains(key.type().group())
-                && !CONTROL_PLANE_TYPES.contains(key.type());
+        return canBePlaced(key) && !CONTROL_PLANE_TYPES.contains(key.type());
     }
 }
