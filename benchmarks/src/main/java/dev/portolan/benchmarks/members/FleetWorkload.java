@@ -62,7 +62,7 @@ record FleetWorkload(BenchmarkDaemon daemon, String name) {
         var status = deployment.at("status");
         return status.path("observedGeneration").asLong()
                         == deployment.at("metadata", "generation").asLong()
-                && status.path("replicas").asInt() == pods
+                && status.path("replicas").asInt() <= pods
                 && status.path("updatedReplicas").asInt() == pods
                 && status.path("availableReplicas").asInt() == pods;
     }

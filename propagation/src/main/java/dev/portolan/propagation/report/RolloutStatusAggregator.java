@@ -54,6 +54,9 @@ final class RolloutStatusAggregator {
         Optional<Condition> stalled =
                 rollout.isObservedByAllMembers() ? rollout.stalledCondition() : Optional.empty();
         rollout.withdrawObservedGeneration(status, rollout.isObservedByAllMembers());
+        if (complete) {
+            rollout.capReplicas(status);
+        }
         if (complete || countsShowProgress || stalled.isPresent()) {
             rollout.advanceObservedGeneration(status);
         }
@@ -87,6 +90,7 @@ final class RolloutStatusAggregator {
         // One member's duplicated replicas can satisfy kubectl, so only observedGeneration can show
         // that an update is in progress.
         if (complete) {
+            rollout.capReplicas(status);
             rollout.advanceObservedGeneration(status);
         }
     }
@@ -125,6 +129,9 @@ final class RolloutStatusAggregator {
     static void aggregateReplicaSet(StatusAggregationInput input, ObjectNode status) {
         var rollout = new RolloutStatusAggregator(input);
         rollout.putReplicas(status);
+        if (rollout.sum(WorkloadReport::available) >= rollout.expectedReplicas()) {
+            rollout.capReplicas(status);
+        }
         rollout.advanceObservedGeneration(status);
     }
 
@@ -152,6 +159,18 @@ final class RolloutStatusAggregator {
         status.put("replicas", sum(WorkloadReport::replicas));
         putCount(status, "readyReplicas", sum(WorkloadReport::ready));
         putCount(status, "availableReplicas", sum(WorkloadReport::available));
+    }
+
+    /**
+     * Reports at most {@code spec.replicas} once the members have just the pods that they should.
+     * Helm 4 and Flux take a higher count for pods that have yet to terminate, and wait forever.
+     */
+    private void capReplicas(ObjectNode status) {
+        int pods = sum(WorkloadReport::replicas);
+        if (pods == expectedReplicas() && isObservedByAllMembers() && input.staged().isEmpty()) {
+            status.put(
+                    "replicas", Math.min(pods, input.template().at("spec", "replicas").asInt(1)));
+        }
     }
 
     /**

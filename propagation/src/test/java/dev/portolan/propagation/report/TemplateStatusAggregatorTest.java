@@ -136,6 +136,23 @@ class TemplateStatusAggregatorTest {
         assertThat(status("/observedGeneration")).isEqualTo("1");
     }
 
+    /** Helm 4 and Flux wait while {@code status.replicas} exceeds {@code spec.replicas}. */
+    @Test
+    void aFinishedDuplicatedRolloutReportsNoSurplusReplicas() {
+        for (ResourceType type :
+                new ResourceType[] {
+                    ResourceType.DEPLOYMENTS, ResourceType.STATEFUL_SETS, ResourceType.REPLICA_SETS
+                }) {
+            given(type, ROLLED_OUT, "'replicas': 2");
+            assertThat(status("/replicas")).isEqualTo("4");
+            report(LON, ROLLED_OUT.replace('2', '3'));
+            assertThat(status("/replicas")).isEqualTo("5");
+            report(LON, ROLLED_OUT);
+            assertThat(status("/replicas")).isEqualTo("2");
+            assertThat(status("/readyReplicas")).isEqualTo("4");
+        }
+    }
+
     @Test
     void aMissedDeadlineFailsTheRollout() {
         given(
