@@ -62,6 +62,8 @@ class BrokenConnectionsIT {
             encryption status     |                                  | READS
             explain               | deployment/web                   | READS
             nodes                 |                                  | READS
+            policy suggest        | shop                             | READS
+            release status        | shop                             | READS
             rollout status        | deployment/web                   | READS
             status                |                                  | READS
             what-if add           | DIR/manifest                     | READS
