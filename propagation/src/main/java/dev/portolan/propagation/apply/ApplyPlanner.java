@@ -286,7 +286,11 @@ final class ApplyPlanner {
                         CopyPlan.Verb.APPLY);
         apply =
                 live.isEmpty()
-                        ? Optional.of(write)
+                        ? Optional.of(
+                                write.with(
+                                        BudgetShare.atCreation(key, body, context.desiredState()),
+                                        CopyPlan.Apply.NEW,
+                                        List.of()))
                         : reasonToApply(body, live.get(), write.autoscaledField())
                                 .map(reason -> write.with(body, reason, List.of()));
     }

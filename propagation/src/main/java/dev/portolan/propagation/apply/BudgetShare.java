@@ -3,7 +3,11 @@ package dev.portolan.propagation.apply;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.members.WholeBudget;
+import dev.portolan.model.autoscale.Autoscaler;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.workload.DisruptionBudget;
 
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +28,28 @@ public final class BudgetShare {
 
     public static boolean isSetOn(Document copy) {
         return !WholeBudget.recordedOn(copy).isEmpty();
+    }
+
+    /**
+     * Returns the manifest with which a copy is created. A relative budget that goes to several
+     * members starts with an empty share, or each would allow the whole amount.
+     */
+    static Document atCreation(ResourceKey key, Document manifest, DesiredState desired) {
+        if (!key.type().equals(ResourceType.DISRUPTION_BUDGETS)
+                || desired.membersOf(key).size() < 2
+                || Autoscaler.isPerMember(manifest)
+                || !new DisruptionBudget(
+                                Optional.empty(),
+                                manifest.at("spec", MIN_AVAILABLE).asText(""),
+                                manifest.at("spec", MAX_UNAVAILABLE).asText(""))
+                        .isRelative()) {
+            return manifest;
+        }
+        return manifest.edit(root -> {
+            root.withObject("/metadata/annotations")
+                    .put(WholeBudget.ANNOTATION, WholeBudget.describe(manifest));
+            root.withObject("/spec").put(MAX_UNAVAILABLE, 0).remove(MIN_AVAILABLE);
+        });
     }
 
     /**
@@ -79,6 +105,9 @@ public final class BudgetShare {
             return manifest;
         }
         return manifest.edit(root -> {
+            // An apply that omitted the annotation would remove the one from the creation.
+            root.withObject("/metadata/annotations")
+                    .put(WholeBudget.ANNOTATION, WholeBudget.recordedOn(live));
             ObjectNode spec = root.withObject("/spec").remove(FIELDS);
             FIELDS.stream()
                     .filter(field -> live.has("spec", field))

@@ -101,6 +101,26 @@ class ApplyGuardTest {
                 .contains("is not managed by this federation");
     }
 
+    @Test
+    void anApplyKeepsABudgetsShareTogetherWithItsAnnotation() {
+        Document budget =
+                json(
+                        "{'apiVersion': 'policy/v1', 'kind': 'PodDisruptionBudget', 'metadata':"
+                            + " {'name': 'web'}, 'spec': {'minAvailable': '50%'}}");
+        Document live =
+                budget.edit(root -> {
+                    root.putObject("spec").put("maxUnavailable", 0);
+                    root.withObject("/metadata/annotations")
+                            .put("portolan.dev/whole-budget", "minAvailable=50%");
+                });
+
+        assertThat(
+                        guard(ResourceType.DISRUPTION_BUDGETS, budget, false)
+                                .retainMemberFields(budget, live)
+                                .node())
+                .isEqualTo(live.node());
+    }
+
     /**
      * Returns the guard for an apply at revision 35.
      *

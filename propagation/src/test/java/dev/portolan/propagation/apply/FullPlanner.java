@@ -317,8 +317,15 @@ final class FullPlanner {
                 live == null
                         ? Optional.of("new")
                         : reasonToApply(input, key, body, live, autoscaled);
-        return reason.map(
-                text -> new CopyPlan.Apply(key, body, text, Optional.ofNullable(live), autoscaled));
+        return reason.map(text ->
+                new CopyPlan.Apply(
+                        key,
+                        live == null
+                                ? BudgetShare.atCreation(key, body, input.context().desiredState())
+                                : body,
+                        text,
+                        Optional.ofNullable(live),
+                        autoscaled));
     }
 
     /**

@@ -74,6 +74,23 @@ class DisruptionBudgetTest {
         assertThat(ALL.stream().mapToInt(this::allowedIn).sum()).isEqualTo(allowed);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"'maxUnavailable': 1", "'maxUnavailable': '10%'", "'minAvailable': '50%'"})
+    void aNewCopyAllowsNothingUntilItHasItsShare(String amount) {
+        propagate("Divide", 2, amount, ALL);
+
+        assertThat(ALL).map(this::allowedIn).containsOnly(0);
+    }
+
+    @Test
+    void aBudgetInOneMemberIsCreatedAsWritten() {
+        propagate("Divide", 2, "'maxUnavailable': 1", List.of(AMS));
+
+        assertThat(copyIn(AMS).at("spec")).isEqualTo(template().at("spec"));
+        assertThat(federation.writes).noneMatch(write -> write.contains("PATCH"));
+    }
+
     @Test
     void aCordonAttractsTheDisruptionUntilItIsForgotten() {
         deploy("Divide", 1, "'minAvailable': 2");
@@ -246,6 +263,12 @@ class DisruptionBudgetTest {
     }
 
     private void deploy(String mode, int replicas, String amount) {
+        propagate(mode, replicas, amount, ALL);
+        members.values().forEach(ModelMember::runControllers);
+        settle();
+    }
+
+    private void propagate(String mode, int replicas, String amount, List<ClusterName> targets) {
         share = replicas;
         for (ClusterName member : ALL) {
             PropagationCostTest.create(
@@ -268,12 +291,10 @@ class DisruptionBudgetTest {
                 "policy/v1",
                 "PodDisruptionBudget",
                 "'selector': {'matchLabels': {'app': 'web'}}, " + amount);
-        place("apps/v1", "Deployment", replicas);
-        place("policy/v1", "PodDisruptionBudget", 0);
+        place("apps/v1", "Deployment", replicas, targets);
+        place("policy/v1", "PodDisruptionBudget", 0, targets);
         federation = new ModelFederation(store, members, new KeptDeletions(), Instant.EPOCH);
         federation.advance(Duration.ZERO);
-        members.values().forEach(ModelMember::runControllers);
-        settle();
     }
 
     private void create(ResourceType type, String apiVersion, String kind, String spec) {
@@ -285,7 +306,7 @@ class DisruptionBudgetTest {
                                 .formatted(apiVersion, kind, spec)));
     }
 
-    private void place(String apiVersion, String kind, int replicas) {
+    private void place(String apiVersion, String kind, int replicas, List<ClusterName> targets) {
         PropagationCostTest.create(
                 store,
                 ResourceType.PLACEMENTS,
@@ -299,8 +320,8 @@ class DisruptionBudgetTest {
                                         kind.toLowerCase(Locale.ROOT),
                                         apiVersion,
                                         kind,
-                                        3 * replicas,
-                                        ALL.stream()
+                                        targets.size() * replicas,
+                                        targets.stream()
                                                 .map(member ->
                                                         "{'cluster': '%s', 'replicas': %d}"
                                                                 .formatted(member, replicas))
