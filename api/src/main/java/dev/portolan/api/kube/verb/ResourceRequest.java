@@ -88,6 +88,17 @@ public record ResourceRequest(
         return values.contains("All");
     }
 
+    /** Returns this request with {@code dryRun=All}. */
+    public ResourceRequest asDryRun() {
+        return new ResourceRequest(
+                kind,
+                namespace,
+                name,
+                subresource,
+                request.withParameter("dryRun", "All"),
+                conversion);
+    }
+
     /**
      * Returns the {@code fieldManager} parameter, which defaults to the User-Agent up to its first
      * slash.

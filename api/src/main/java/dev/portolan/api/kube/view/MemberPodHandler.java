@@ -221,7 +221,12 @@ final class MemberPodHandler {
             body.withArray("/deleteOptions/dryRun").add("All");
         }
         Document eviction = Document.wrap(body);
-        var _ = admission.admitInMember(request, pod, eviction, Optional.empty());
+        var _ =
+                admission.admitInMember(
+                        options.dryRun() ? request.asDryRun() : request,
+                        pod,
+                        eviction,
+                        Optional.empty());
         MemberObjectSource.Reply reply = evictor.evict(live, pod, eviction);
         if (!reply.isSuccess()) {
             throw ViewErrors.of(live.member(), reply);

@@ -18,7 +18,8 @@ import java.util.Optional;
 
 /**
  * Evicts a pod through its member, which enforces its share of a disruption budget. If another
- * member holds the budget's disruptions, the evictor asks for one and waits briefly.
+ * member holds the budget's disruptions, the evictor asks for one and waits briefly, except in a
+ * dry run.
  */
 record PodEvictor(ResourceStore store, MemberObjectSource objects, InstantSource clock) {
     private static final int TOO_MANY_REQUESTS = 429;
@@ -29,7 +30,9 @@ record PodEvictor(ResourceStore store, MemberObjectSource objects, InstantSource
             throws InterruptedException {
         MemberObjectSource.Reply reply = objects.evict(pod.member(), key, eviction);
         Optional<ResourceKey> budget =
-                reply.code() == TOO_MANY_REQUESTS ? budgetOf(pod.content()) : Optional.empty();
+                reply.code() == TOO_MANY_REQUESTS && !eviction.has("deleteOptions", "dryRun")
+                        ? budgetOf(pod.content())
+                        : Optional.empty();
         if (budget.filter(this::allowsDisruption).isEmpty()
                 || !requestDisruption(pod.member(), budget.get())) {
             return reply;

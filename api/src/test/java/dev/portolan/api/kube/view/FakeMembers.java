@@ -49,6 +49,7 @@ final class FakeMembers implements MemberObjectSource {
     private record Watch(ClusterName member, ResourceType type, Listener listener) {}
 
     private final Map<String, MemberObject> objects = new ConcurrentHashMap<>();
+    private final Map<String, MemberObject> copies = new ConcurrentHashMap<>();
     private final List<Watch> watches = new CopyOnWriteArrayList<>();
 
     MemberViewPorts ports() {
@@ -98,6 +99,14 @@ final class FakeMembers implements MemberObjectSource {
         return pod;
     }
 
+    void putCopy(String member, ResourceKey key, Document content) {
+        var template =
+                new WorkloadRef(content.apiVersion(), content.kind(), key.namespace(), key.name());
+        copies.put(
+                member + key,
+                new MemberObject(new ClusterName(member), content, Optional.of(template)));
+    }
+
     private Stream<Watch> watchesOf(ClusterName member) {
         return watches.stream()
                 .filter(watch ->
@@ -141,7 +150,9 @@ final class FakeMembers implements MemberObjectSource {
 
     @Override
     public Optional<MemberObject> get(ClusterName member, ResourceKey key) {
-        return Optional.ofNullable(objects.get(member.value() + key));
+        return Optional.ofNullable(
+                (key.type().equals(ResourceType.PODS) ? objects : copies)
+                        .get(member.value() + key));
     }
 
     @Override

@@ -9,7 +9,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.security.UserIdentity;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Write;
 
 import io.vertx.core.http.HttpClientResponse;
 
@@ -25,6 +28,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Tests who may reach which pod, and the bounds of pod streams. */
 @Timeout(60)
 class MemberPodAccessIT {
+    private static final String DRY_RUN = "{\"dryRun\": [\"All\"]}";
+
     private final ViewFixture view = new ViewFixture();
     private final FakeMembers members = view.members;
 
@@ -221,12 +226,60 @@ class MemberPodAccessIT {
                 .containsExactly("ephemeralContainers");
     }
 
+    @Test
+    void onlyARealEvictionAsksForADisruption() {
+        view.allowPlace("memberclusters", "alpha");
+        Document budget =
+                Document.parse(
+                        """
+                        {"apiVersion": "policy/v1", "kind": "PodDisruptionBudget", "metadata": {"namespace": "default", "name": "web"},
+                         "spec": {"selector": {}, "maxUnavailable": 1}, "status": {"disruptionsAllowed": 1}}
+                        """);
+        var key = new ResourceKey(ResourceType.DISRUPTION_BUDGETS, budget.namespace(), "web");
+        view.store.write(Write.create(key, budget));
+        members.putCopy("alpha", key, budget);
+
+        members.refusals.add(429);
+        assertThat(evict("web.alpha", DRY_RUN)).isEqualTo(429);
+        assertThat(members.writes).extracting(Document::kind).containsExactly("Eviction");
+
+        members.refusals.add(429);
+        assertThat(evict("web.alpha")).isEqualTo(201);
+        assertThat(members.writes).anyMatch(write -> write.has("metadata", "annotations"));
+    }
+
+    @Test
+    void admissionSeesTheDryRunInAnEvictionsBody() {
+        view.allowPlace("memberclusters", "alpha");
+        view.create(
+                "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies",
+                """
+                {"apiVersion": "admissionregistration.k8s.io/v1", "kind": "ValidatingAdmissionPolicy", "metadata": {"name": "dry"},
+                 "spec": {"validations": [{"expression": "request.dryRun"}],
+                          "matchConstraints": {"resourceRules": [
+                            {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods/eviction"]}]}}}
+                """);
+        view.create(
+                "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings",
+                """
+                {"apiVersion": "admissionregistration.k8s.io/v1", "kind": "ValidatingAdmissionPolicyBinding", "metadata": {"name": "dry"},
+                 "spec": {"policyName": "dry", "validationActions": ["Deny"]}}
+                """);
+
+        assertThat(evict("web.alpha")).isEqualTo(422);
+        assertThat(evict("web.alpha", DRY_RUN)).isEqualTo(201);
+    }
+
     private int evict(String pod) {
+        return evict(pod, "{\"gracePeriodSeconds\": 0}");
+    }
+
+    private int evict(String pod, String options) {
         String body =
                 """
-                {"metadata": {"name": "%s"}, "deleteOptions": {"gracePeriodSeconds": 0}}
+                {"metadata": {"name": "%s"}, "deleteOptions": %s}
                 """
-                        .formatted(pod);
+                        .formatted(pod, options);
         return ((ApiResponse.Buffered) view.call(ANN, "POST", PODS + "/" + pod + "/eviction", body))
                 .code();
     }
