@@ -6,11 +6,14 @@ import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.Plan;
+import dev.portolan.model.placement.PluginResponse;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -162,6 +165,33 @@ final class TenantIsolationTest {
         assertThat(harness.replicasByCluster("web-deployment")).isEqualTo(Map.of("lon", 3));
         assertThat(harness.findPlacement("web-deployment").orElseThrow().spec().dependencies())
                 .hasSize(1);
+    }
+
+    @Test
+    void aNewLeaderMovesNoSetAsideWorkloadToAClusterThatAPluginHasRefused() {
+        harness.with(aPolicy("all").selecting("apps/v1", "Deployment").withPlugin("residency", 1));
+        setAsideByServices();
+        var refusal =
+                new PluginResponse(
+                        "residency",
+                        harness.now(),
+                        List.of(
+                                new PluginResponse.ClusterResult(
+                                        new ClusterName("lon"), 0, "abroad")),
+                        "");
+        harness.apply(
+                harness.stored("Placement", "web-deployment")
+                        .orElseThrow()
+                        .content()
+                        .edit(root ->
+                                root.withObject("/status")
+                                        .set("opinions", Json.array(List.of(refusal)))));
+
+        var successor =
+                new SchedulingLoopHarness(Scheduler.standard(), harness.state())
+                        .with(aCluster("fra").withTaint(Taint.DRAINED, "", Taint.Effect.NoExecute));
+
+        assertThat(successor.replicasByCluster("web-deployment")).doesNotContainKey("lon");
     }
 
     @Test

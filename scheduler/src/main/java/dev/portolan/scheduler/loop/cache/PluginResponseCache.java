@@ -112,18 +112,7 @@ public final class PluginResponseCache {
             ResourceKey placement, SelectedWorkload selected, ClusterCache cache, Instant now) {
         List<SchedulingEffect.CallPlugin> calls = new ArrayList<>();
         List<PluginRule> rules = selected.policy().spec().plugins();
-        if (!rules.isEmpty() && !responses.containsKey(placement)) {
-            // A new leader and a what-if query fall back on the last decision's responses.
-            cache.get(placement)
-                    .filter(_ -> cache.placements().containsKey(placement))
-                    .ifPresent(stored ->
-                            restore(
-                                    placement,
-                                    Placement.read(stored.content()).status().opinions()));
-        }
-        Optional.ofNullable(responses.get(placement))
-                .ifPresent(byPlugin ->
-                        byPlugin.keySet().retainAll(rules.stream().map(PluginRule::name).toList()));
+        recall(placement, rules, cache);
         for (PluginRule rule : rules) {
             CachedResponse cached = responses.getOrDefault(placement, Map.of()).get(rule.name());
             boolean isFresh =
@@ -154,6 +143,22 @@ public final class PluginResponseCache {
             }
         }
         return calls;
+    }
+
+    /** Makes {@link #get} return the last known responses of just these plugins, without a call. */
+    public void recall(ResourceKey placement, List<PluginRule> rules, ClusterCache cache) {
+        if (!rules.isEmpty() && !responses.containsKey(placement)) {
+            // A new leader and a what-if query fall back on the last decision's responses.
+            cache.get(placement)
+                    .filter(_ -> cache.placements().containsKey(placement))
+                    .ifPresent(stored ->
+                            restore(
+                                    placement,
+                                    Placement.read(stored.content()).status().opinions()));
+        }
+        Optional.ofNullable(responses.get(placement))
+                .ifPresent(byPlugin ->
+                        byPlugin.keySet().retainAll(rules.stream().map(PluginRule::name).toList()));
     }
 
     private static Optional<PlacementPlugin> findPlugin(String name, ClusterCache cache) {

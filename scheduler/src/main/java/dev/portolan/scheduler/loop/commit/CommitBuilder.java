@@ -199,6 +199,7 @@ public final class CommitBuilder {
                 || cache.protectedVolumes().applicationFor(manifest.ref()).isPresent()) {
             return Optional.empty();
         }
+        workloads.pluginResponses().recall(current.key(), policy.spec().plugins(), cache);
         try {
             return Optional.of(
                     view.decide(
