@@ -91,6 +91,11 @@ final class RolloutStatusAggregator {
         // that an update is in progress.
         if (complete) {
             rollout.capReplicas(status);
+            // Helm 3 waits until exactly spec.replicas are ready.
+            putCount(
+                    status,
+                    "readyReplicas",
+                    Math.min(rollout.sum(WorkloadReport::ready), status.path("replicas").asInt()));
             rollout.advanceObservedGeneration(status);
         }
     }

@@ -149,7 +149,8 @@ class TemplateStatusAggregatorTest {
             assertThat(status("/replicas")).isEqualTo("5");
             report(LON, ROLLED_OUT);
             assertThat(status("/replicas")).isEqualTo("2");
-            assertThat(status("/readyReplicas")).isEqualTo("4");
+            assertThat(status("/readyReplicas"))
+                    .isEqualTo(type.equals(ResourceType.STATEFUL_SETS) ? "2" : "4");
         }
     }
 
