@@ -68,9 +68,10 @@ final class InitialGrantDecider {
         if (divided.isPresent()) {
             return waiting(timers, divided.get());
         }
-        Optional<String> excess = context.view().tooManyPods();
-        if (excess.isPresent() && context.primaryOfOtherGroups(group).isEmpty()) {
-            return waiting(timers, excess.get());
+        Optional<String> uncovered =
+                context.view().otherClaimsIn(primary.get()).or(context.view()::tooManyPods);
+        if (uncovered.isPresent() && context.primaryOfOtherGroups(group).isEmpty()) {
+            return waiting(timers, uncovered.get());
         }
         Optional<String> shared = sharedClaim(context.view());
         if (shared.isPresent() && hasSeveralRealPods(context.view())) {

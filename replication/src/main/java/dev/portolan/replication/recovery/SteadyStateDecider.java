@@ -80,9 +80,10 @@ final class SteadyStateDecider {
     }
 
     private static GroupDecision writableDecision(GroupState state, VolumeGroupSpecs specs) {
-        Optional<String> excess = state.view().tooManyPods();
-        if (excess.isPresent()) {
-            return state.writable(ProtectionPhase.Protecting, excess.get());
+        Optional<String> uncovered =
+                state.view().otherClaimsIn(state.grant().primary()).or(state.view()::tooManyPods);
+        if (uncovered.isPresent()) {
+            return state.writable(ProtectionPhase.Protecting, uncovered.get());
         }
         Optional<String> problem = FailoverReadiness.problemOfPrimary(state);
         if (problem.isPresent()) {

@@ -44,6 +44,7 @@ import java.util.stream.Stream;
  * @param cohort while the primary is not ready: the applications of this namespace that fail over
  *     from it automatically, or have done so
  * @param retained while a Restore asks for them: the retained copies of this namespace
+ * @param renumbered the members in which overrides change the ordinals of a StatefulSet
  */
 public record ApplicationView(
         ProtectedApplication application,
@@ -55,7 +56,8 @@ public record ApplicationView(
         Optional<ClusterName> attestedStopped,
         List<RecoveryOperation> operations,
         List<ProtectedApplication> cohort,
-        List<RetainedCopy> retained) {
+        List<RetainedCopy> retained,
+        Set<ClusterName> renumbered) {
     public ApplicationView {
         verdicts = List.copyOf(verdicts);
         members = Map.copyOf(members);
@@ -63,6 +65,7 @@ public record ApplicationView(
         operations = List.copyOf(operations);
         cohort = List.copyOf(cohort);
         retained = List.copyOf(retained);
+        renumbered = Set.copyOf(renumbered);
     }
 
     /**
@@ -227,6 +230,17 @@ public record ApplicationView(
                                 .formatted(pods, application.maxPods()));
     }
 
+    /** Returns the reason why the pods in a member would not mount the claims of the groups. */
+    public Optional<String> otherClaimsIn(ClusterName member) {
+        return renumbered.contains(member)
+                ? Optional.of(
+                        "an override changes the ordinals in "
+                                + member
+                                + ", so its pods mount unprotected claims; set spec.ordinals in the"
+                                + " StatefulSet instead")
+                : Optional.empty();
+    }
+
     /** Returns true if the member is the granted primary of at least one group. */
     public boolean isGrantedTo(ClusterName member) {
         return grants().anyMatch(grant -> grant.primary().equals(member));
@@ -269,7 +283,8 @@ public record ApplicationView(
         return verdicts.stream()
                 .filter(verdict -> verdict.cluster().equals(member) && verdict.isBarred())
                 .map(PlacementVerdict::reason)
-                .findFirst();
+                .findFirst()
+                .or(() -> otherClaimsIn(member));
     }
 
     /**
@@ -282,6 +297,7 @@ public record ApplicationView(
                 .filter(verdict -> verdict.cluster().equals(member))
                 .findFirst()
                 .flatMap(verdict -> reasonNotToRun(verdict, pods))
+                .or(() -> otherClaimsIn(member))
                 .map(reason -> member + " could not run the workload: " + reason);
     }
 

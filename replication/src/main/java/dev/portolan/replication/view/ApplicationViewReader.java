@@ -1,11 +1,15 @@
 package dev.portolan.replication.view;
 
 import com.google.common.base.Throwables;
+import com.google.common.collect.Maps;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.policy.OverridePolicies;
+import dev.portolan.model.policy.OverrideResult;
+import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
@@ -24,6 +28,7 @@ import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.RetainedCopy;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
+import dev.portolan.model.workload.StatefulSetOrdinals;
 import dev.portolan.model.workload.WorkloadRef;
 import dev.portolan.replication.lease.VolumeLease;
 import dev.portolan.replication.view.ApplicationView.GroupView;
@@ -191,11 +196,13 @@ public final class ApplicationViewReader {
         List<GroupView> surplus = source.read(layout.surplus(), layout, involved);
         // The decision to stop the application must not rest on an old verdict.
         boolean mayStopSoon = !operations.isEmpty() && application.status().recovery().isEmpty();
+        Optional<Placement> placement =
+                get(Placement.key(ref)).flatMap(stored -> parse(stored, Placement::read));
         var view =
                 new ApplicationView(
                         application,
                         policyOf(application),
-                        get(Placement.key(ref)).flatMap(stored -> parse(stored, Placement::read)),
+                        placement,
                         workload.map(document ->
                                         verdictCache.get(
                                                 application.workloadKey(), document, mayStopSoon))
@@ -206,8 +213,40 @@ public final class ApplicationViewReader {
                                 .flatMap(operation -> operation.spec().attestStopped()),
                         operations,
                         cohort(application, clusters),
-                        retainedCopies(application, operations));
+                        retainedCopies(application, operations),
+                        workload.map(found -> renumbered(found, placement, clusters))
+                                .orElse(Set.of()));
         return new Result(view, surplus);
+    }
+
+    private Set<ClusterName> renumbered(
+            Document workload,
+            Optional<Placement> placement,
+            Map<ClusterName, MemberCluster> clusters) {
+        if (workload.at("spec", "volumeClaimTemplates").isEmpty()) {
+            return Set.of();
+        }
+        Overrides ofPlacement =
+                placement
+                        .flatMap(Placement::policyKey)
+                        .flatMap(this::get)
+                        .flatMap(stored -> parse(stored, Overrides::readPolicy))
+                        .flatMap(Function.identity())
+                        .map(policy -> Overrides.forPlaced(policy, workload))
+                        .orElse(Overrides.NONE);
+        Overrides all =
+                OverridePolicies.in(workload.namespace(), store).after(ofPlacement, workload);
+        if (!all.setsOrdinals()) {
+            return Set.of();
+        }
+        int start = StatefulSetOrdinals.start(workload);
+        return Maps.filterValues(
+                        clusters,
+                        member ->
+                                all.apply(workload, member)
+                                                instanceof OverrideResult.Applied(Document copy)
+                                        && StatefulSetOrdinals.start(copy) != start)
+                .keySet();
     }
 
     /** Every group of a Protected application has a Lease, which spares it a read of the log. */

@@ -105,6 +105,28 @@ class MemberRolesIT {
     }
 
     @Test
+    void aMemberWhosePodsAnOverrideRenumbersDoesNotBecomePrimary() throws Exception {
+        try (var federation = new ReplicationTestbed(root, "fra", "lon")) {
+            federation.member("fra").createClaimDirectory(ReplicationTestbed.CLAIM);
+            federation.renumberIn("fra");
+            federation.protect("fra", "fra");
+            TestbedProbes.awaitStatus(
+                    federation, status -> status.reason().contains("ordinals in fra"));
+            assertThat(federation.backup()).isEmpty();
+
+            federation.renumberIn("lon");
+            TestbedProbes.awaitStatus(
+                    federation,
+                    status ->
+                            status.phase().equals("Degraded")
+                                    && status.reason().contains("ordinals in lon"));
+            federation.request("move", "'type': 'Relocate', 'target': 'lon'");
+            await().until(() -> federation.operation("move").hasEnded());
+            assertThat(federation.operation("move").reason()).isEqualTo("InvalidTarget");
+        }
+    }
+
+    @Test
     void aReplicaWithoutRoomIsKeptButDegradesAndTakesOverOnlyFromALostPrimary() throws Exception {
         try (var federation = new ReplicationTestbed(root, "fra", "lon", "vir")) {
             protect(federation);

@@ -391,6 +391,19 @@ public final class ReplicationTestbed implements AutoCloseable {
                 .toList();
     }
 
+    /** Lets an override start the workload's ordinals at 100 in one member. */
+    public void renumberIn(String member) {
+        put(
+                new ResourceKey(ResourceType.OVERRIDE_POLICIES, SHOP, "numbers"),
+                """
+                {"metadata": {"namespace": "shop", "name": "numbers"},
+                 "spec": {"resourceSelectors": [{"apiVersion": "apps/v1", "kind": "StatefulSet"}],
+                  "overrides": [{"name": "r", "clusters": {"clusterNames": ["%s"]},
+                   "jsonPatch": [{"op": "add", "path": "/spec/ordinals", "value": {"start": 100}}]}]}}
+                """
+                        .formatted(member));
+    }
+
     public void remove(ResourceKey key) {
         store.remove(key);
     }

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 class FailoverOrderTest {
@@ -55,7 +56,8 @@ class FailoverOrderTest {
                         Optional.empty(),
                         List.of(),
                         Stream.concat(Stream.of(application), Stream.of(others)).toList(),
-                        List.of());
+                        List.of(),
+                        Set.of());
         return FailoverOrder.reasonToWait(view, Duration.ofSeconds(overdueSeconds)).orElse("");
     }
 

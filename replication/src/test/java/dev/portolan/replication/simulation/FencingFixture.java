@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -139,6 +140,7 @@ final class FencingFixture {
                 attestedStopped,
                 List.of(),
                 List.of(),
-                List.of());
+                List.of(),
+                Set.of());
     }
 }

@@ -166,7 +166,8 @@ class ProtectionStatusBuilderTest {
                 Optional.empty(),
                 List.of(),
                 List.of(),
-                List.of());
+                List.of(),
+                Set.of());
     }
 
     private static ProtectedApplication application(ProtectedApplication.Status status) {
