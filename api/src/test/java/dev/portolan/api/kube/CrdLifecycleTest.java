@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Tests how applied definitions are established, served and deleted. */
 class CrdLifecycleTest {
@@ -105,6 +106,25 @@ class CrdLifecycleTest {
 
         define("example.com", "widgets", "Widget");
         assertThat(api.get(WIDGETS).json().items("items")).isEmpty();
+    }
+
+    @Test
+    void deletingANamespaceDeletesOverridePoliciesAfterItsCustomObjects() {
+        api.expect(201, "root", "POST", "/api/v1/namespaces", "{'metadata': {'name': 'shop'}}");
+        var widgets = new ResourceType("zoo.example", "widgets");
+        for (ResourceType type : List.of(ResourceType.OVERRIDE_POLICIES, widgets)) {
+            api.store()
+                    .write(
+                            Write.create(
+                                    new ResourceKey(type, Namespace.of("shop"), "a"),
+                                    Document.empty()));
+        }
+        List<ResourceType> written = new CopyOnWriteArrayList<>();
+        api.store().beforeWrite(writes -> written.add(writes.getFirst().key().type()));
+
+        api.delete("/api/v1/namespaces/shop", "");
+
+        assertThat(written).containsSubsequence(widgets, ResourceType.OVERRIDE_POLICIES);
     }
 
     @Test

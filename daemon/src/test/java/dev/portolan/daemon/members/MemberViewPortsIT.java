@@ -26,6 +26,7 @@ import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Write;
 import dev.portolan.model.view.MemberObject;
 import dev.portolan.model.view.MemberViewPorts;
 import dev.portolan.model.view.PodStreams;
@@ -251,6 +252,38 @@ class MemberViewPortsIT {
                 .singleElement()
                 .asString()
                 .contains("not managed by this federation");
+    }
+
+    @Test
+    void aDryRunAppliesOverridePolicies() throws InterruptedException {
+        List<Document> objects =
+                KubectlApply.read(
+                        "test",
+                        """
+                        apiVersion: portolan.dev/v1alpha1
+                        kind: OverridePolicy
+                        metadata: {name: o, namespace: default}
+                        spec:
+                          resourceSelectors: [{apiVersion: v1, kind: ConfigMap}]
+                          overrides: [{name: r, jsonPatch: [{op: replace, path: /data/absent, value: x}]}]
+                        ---
+                        {apiVersion: v1, kind: ConfigMap, metadata: {name: c, namespace: default}}
+                        """);
+        federation.write(
+                Write.create(
+                        new ResourceKey(ResourceType.OVERRIDE_POLICIES, DEFAULT, "o"),
+                        objects.getFirst()));
+
+        assertThat(
+                        ports.dryRun()
+                                .objections(
+                                        new ResourceKey(ResourceType.CONFIG_MAPS, DEFAULT, "c"),
+                                        objects.getLast(),
+                                        Overrides.NONE,
+                                        new ClusterReplicas(EDGE, 0)))
+                .singleElement()
+                .asString()
+                .contains("would not get it", "OverridePolicy/o/r");
     }
 
     @Test

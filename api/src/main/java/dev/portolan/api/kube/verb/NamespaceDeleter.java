@@ -11,6 +11,7 @@ import dev.portolan.model.resource.StoredObject;
 
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -45,7 +46,12 @@ final class NamespaceDeleter {
             if (objects.isEmpty()) {
                 break;
             }
-            objects.forEach(this::removeOrMark);
+            // A template that outlived its overrides would revert copies that may be kept.
+            objects.stream()
+                    .sorted(
+                            Comparator.comparing(object ->
+                                    object.key().type().equals(ResourceType.OVERRIDE_POLICIES)))
+                    .forEach(this::removeOrMark);
         }
         return removeIfEmpty(namespace);
     }
