@@ -90,13 +90,44 @@ final class OrdinalAssignment {
             return numbered(preferred, split, "");
         }
         if (overlap(reserved.values())) {
+            Map<ClusterName, OrdinalRange> former = formerRanges();
+            Map<ClusterName, OrdinalRange> staying = new TreeMap<>(running);
+            staying.keySet().retainAll(former.keySet());
+            staying.replaceAll((member, own) -> own.intersect(former.getOrDefault(member, own)));
+            // A member that runs alone has the newest data of all its pods.
+            if (!former.isEmpty() && (running.size() != 1 || staying.equals(running))) {
+                reserved.putAll(former);
+                return numbered(
+                        OrdinalDivision.best(ranking, preferred, unpinned, staying, former));
+            }
             return numbered(preferred, grownInPlace(), shares.size() > 1 ? REPEATED : "");
         }
         if (isPermittedMove(split)) {
             return numbered(preferred, split, "");
         }
-        OrdinalDivision division =
-                OrdinalDivision.best(ranking, preferred, unpinned, running, reserved);
+        return numbered(OrdinalDivision.best(ranking, preferred, unpinned, running, reserved));
+    }
+
+    /** Returns the ranges from before Duplicate, of the members that still have volumes. */
+    private Map<ClusterName, OrdinalRange> formerRanges() {
+        Map<ClusterName, Long> former =
+                Maps.filterKeys(
+                        request.current()
+                                .map(placement -> placement.status().formerOrdinals())
+                                .orElse(Map.of()),
+                        reserved::containsKey);
+        var starts = new TreeSet<>(former.values());
+        return Map.copyOf(
+                Maps.transformValues(
+                        former,
+                        start ->
+                                new OrdinalRange(
+                                        start,
+                                        Objects.requireNonNullElse(
+                                                starts.higher(start), wanted.end()))));
+    }
+
+    private ReplicaAllocation numbered(OrdinalDivision division) {
         ReplicaAllocation result = division.allocation();
         return numbered(result, division.ranges(), result.equals(preferred) ? "" : ADJUSTED);
     }

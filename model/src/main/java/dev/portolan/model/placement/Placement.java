@@ -193,6 +193,8 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
      *     assigned now, the number of replicas with volumes
      * @param unhealthy the members in which the workload has had no ready replica, if its policy
      *     asks for failover
+     * @param formerOrdinals the first ordinal of a StatefulSet in each cluster before it was
+     *     duplicated
      */
     @RecordBuilder
     public record Status(
@@ -207,12 +209,13 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             int preempted,
             List<PluginResponse> opinions,
             List<ClusterReplicas> retainedVolumes,
-            List<UnhealthyMember> unhealthy)
+            List<UnhealthyMember> unhealthy,
+            Map<ClusterName, Long> formerOrdinals)
             implements PlacementStatusBuilder.With {
         public static final Status EMPTY =
                 new Status(
                         List.of(), 0, "", List.of(), Map.of(), List.of(), List.of(), List.of(), 0,
-                        List.of(), List.of(), List.of());
+                        List.of(), List.of(), List.of(), Map.of());
         public static final int MAX_HISTORY_ENTRIES = 10;
 
         public Status {
@@ -225,6 +228,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             opinions = List.copyOf(opinions);
             retainedVolumes = List.copyOf(retainedVolumes);
             unhealthy = List.copyOf(unhealthy);
+            formerOrdinals = ImmutableSortedMap.copyOf(formerOrdinals);
         }
 
         /** Returns the members that the workload avoids, because it was unhealthy there. */

@@ -18,6 +18,7 @@ import dev.portolan.scheduler.Scheduler;
 
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -151,6 +152,43 @@ class StatefulSetOrdinalsTest {
         scale(4);
         harness.with(aPolicy("all").selecting("apps/v1", "StatefulSet"));
         assertThat(layout()).isEqualTo("****");
+    }
+
+    @Test
+    void podsReturnToTheirClaimsAfterDuplicate() {
+        harness.apply(
+                withClaims(member("a"), List.of(3)), withClaims(member("b"), List.of(0, 1, 2)));
+        assertThat(scale(4)).isEqualTo("bbba");
+        for (List<String> names : List.of(List.of("a", "b"), List.of("a", "b", "c"))) {
+            harness.with(aPolicy("all").selecting("apps/v1", "StatefulSet"));
+            names.forEach(name -> harness.apply(withClaims(member(name), List.of(0, 1, 2, 3))));
+            assertThat(layout()).isEqualTo("****");
+            harness.with(evenly());
+            assertThat(layout()).isEqualTo("bbba");
+            assertThat(scale(2)).isEqualTo("bb");
+            assertThat(scale(4)).isEqualTo("bbba");
+        }
+    }
+
+    @Test
+    void theOnlyMemberKeepsAllPodsAfterDuplicate() {
+        harness.apply(withClaims(member("b"), List.of(0, 1, 2, 3)));
+        assertThat(scale(4)).isEqualTo("bbbb");
+        harness.with(aPolicy("all").selecting("apps/v1", "StatefulSet")).with(evenly());
+        assertThat(layout()).isEqualTo("bbbb");
+    }
+
+    @Test
+    void theRangesOutliveThePolicy() {
+        scale(4);
+        scale(6);
+        harness.delete(evenly().document()).advanceTime(Duration.ofHours(1)).with(evenly());
+        assertThat(layout()).isEqualTo("aabbbb");
+        harness.with(aPolicy("all").selecting("apps/v1", "StatefulSet"));
+        harness.delete(evenly().document()).advanceTime(Duration.ofHours(1));
+        assertThat(layout()).isEmpty();
+        harness.with(evenly());
+        assertThat(layout()).isEqualTo("aabbbb");
     }
 
     @Test

@@ -153,6 +153,10 @@ spec:
                       since: {type: string, format: date-time, description: The time since which no replica has stayed ready.}
                       readySince: {type: string, format: date-time, description: The start of a recovery that has not yet lasted long enough to count.}
                       failed: {type: boolean, description: Whether the member gets only the replicas that fit nowhere else.}
+                formerOrdinals:
+                  type: object
+                  description: The first ordinal of a StatefulSet in each cluster before it was duplicated. Under Divide, the pods return to these ranges.
+                  additionalProperties: {type: integer, format: int64}
                 retainedVolumes:
                   type: array
                   description: The number of replicas with volumes, for each cluster that is assigned fewer now. Replicas resume there.

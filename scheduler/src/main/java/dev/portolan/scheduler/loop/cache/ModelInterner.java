@@ -77,7 +77,8 @@ public final class ModelInterner {
                                 status.preempted(),
                                 List.of(),
                                 internAll(status.retainedVolumes()),
-                                status.unhealthy())));
+                                status.unhealthy(),
+                                status.formerOrdinals())));
     }
 
     Workload compact(Workload workload) {

@@ -1,6 +1,7 @@
 package dev.portolan.scheduler.loop.commit;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Maps;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.object.ObjectSkeleton;
@@ -11,6 +12,7 @@ import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.placement.PluginResponse;
 import dev.portolan.model.policy.QuotaLimit;
+import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -30,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 
@@ -141,6 +144,11 @@ public final class PlacementRenderer {
         status.putPOJO("refusals", next.status().refusals());
         status.putPOJO("history", next.status().history());
         setRetainedVolumes(status, next.status().retainedVolumes());
+        if (next.status().formerOrdinals().isEmpty()) {
+            status.remove("formerOrdinals");
+        } else {
+            status.putPOJO("formerOrdinals", next.status().formerOrdinals());
+        }
         if (pluginResponses.isEmpty()) {
             status.remove("opinions");
         } else {
@@ -291,7 +299,34 @@ public final class PlacementRenderer {
                 Math.min(before.preempted(), plan.unplaced()),
                 pluginResponses,
                 existing.map(current -> retainedVolumes(current, plan)).orElse(List.of()),
-                before.unhealthy());
+                before.unhealthy(),
+                existing.map(current -> formerOrdinals(current, plan)).orElse(Map.of()));
+    }
+
+    /**
+     * Returns the ranges that a StatefulSet had before Duplicate, until each member with volumes
+     * has a range of its own again.
+     */
+    private static Map<ClusterName, Long> formerOrdinals(Placement current, Plan plan) {
+        Map<ClusterName, Long> former = current.status().formerOrdinals();
+        if (plan.policy().spec().replicas().mode() == ReplicaRule.Mode.Divide) {
+            return areDistinct(plan.ordinals()) ? Map.of() : former;
+        }
+        if (!former.isEmpty()
+                || plan.clusters().size() < 2
+                || plan.workload().claimTemplates().isEmpty()) {
+            return former;
+        }
+        long first = plan.workload().firstOrdinal();
+        Map<ClusterName, Long> starts =
+                Maps.toMap(
+                        current.replicasWithVolumes().keySet(),
+                        member -> current.spec().ordinals().getOrDefault(member, first));
+        return areDistinct(starts) ? starts : Map.of();
+    }
+
+    private static boolean areDistinct(Map<ClusterName, Long> starts) {
+        return Set.copyOf(starts.values()).size() == starts.size();
     }
 
     /**
