@@ -20,7 +20,7 @@ record FrameHeader(FrameType type, int kind, int length, long id) {
     static final int MAX_PAYLOAD_BYTES = 4 * 1024 * 1024;
 
     /** The protocol version. Increment it for any change that an older node would misread. */
-    static final int VERSION = 1;
+    static final int VERSION = 2;
 
     void write(DataOutput out) throws IOException {
         out.writeByte(VERSION);

@@ -27,9 +27,9 @@ class FrameHeaderTest {
 
     @Test
     void versionMismatchNamesBothVersions() {
-        assertThatThrownBy(() -> read(headerWithByte(0, 2)))
+        assertThatThrownBy(() -> read(headerWithByte(0, 1)))
                 .isInstanceOf(WireFormatException.class)
-                .hasMessage("a frame of version 2; this node speaks version 1");
+                .hasMessage("a frame of version 1; this node speaks version 2");
     }
 
     @Test
