@@ -27,7 +27,7 @@ record DnsNameAdmission(GlobalNameValidator nameReview) implements AdmissionChec
     static List<AdmissionCheck> afterBuiltIns(KindLookup kinds, ControlNode control) {
         List<AdmissionCheck> admissions = new ArrayList<>(BuiltInAdmissionChecks.inOrder(kinds));
         admissions.add(new DnsNameAdmission(new GlobalNameValidator(control::state)));
-        admissions.add(new RevocationAdmission(control.cluster()));
+        admissions.add(new RevocationAdmission(control));
         admissions.add(new AutoscalerCheck());
         admissions.add(new WorkloadAdmission(new WorkloadAdmissionCheck(control.store())));
         return List.copyOf(admissions);

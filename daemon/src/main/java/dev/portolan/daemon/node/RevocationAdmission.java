@@ -1,16 +1,20 @@
 package dev.portolan.daemon.node;
 
 import dev.portolan.api.validation.AdmissionCheck;
-import dev.portolan.model.control.ControlCluster;
+import dev.portolan.control.engines.ControlNode;
+import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.RevocationList;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
+
+import java.util.List;
+import java.util.Optional;
 
 /**
  * An admission check that keeps the {@link RevocationList} readable, and current nodes off it.
  * Revoking those could cost the quorum, without which nobody can undo the revocation.
  */
-record RevocationAdmission(ControlCluster cluster) implements AdmissionCheck {
+record RevocationAdmission(ControlNode control) implements AdmissionCheck {
     @Override
     public AdmissionCheck.Review review(AdmissionCheck.Input input) {
         Document object = input.object();
@@ -27,8 +31,10 @@ record RevocationAdmission(ControlCluster cluster) implements AdmissionCheck {
     }
 
     private AdmissionCheck.Review reviewNodes(RevocationList before, RevocationList after) {
-        return cluster.nodes().nodes().stream()
-                .map(node -> RevocationList.Subject.node(node.address().node().value()))
+        List<NodeAddress> nodes =
+                control.cluster().nodes().nodes().stream().map(node -> node.address()).toList();
+        return nodes.stream()
+                .map(node -> RevocationList.Subject.node(node.node().value()))
                 .filter(node -> before.find(node).isEmpty() && after.find(node).isPresent())
                 .findFirst()
                 .map(node ->
@@ -37,6 +43,30 @@ record RevocationAdmission(ControlCluster cluster) implements AdmissionCheck {
                                 node.description()
                                         + " still belongs to the control cluster; remove it first,"
                                         + " with `portolan nodes remove`"))
+                .or(() -> reviewKeys(nodes, before, after))
                 .orElse(AdmissionCheck.Review.ALLOWED);
+    }
+
+    private Optional<AdmissionCheck.Review> reviewKeys(
+            List<NodeAddress> nodes, RevocationList before, RevocationList after) {
+        if (!after.hasKeysBeyond(before)) {
+            return Optional.empty();
+        }
+        return nodes.stream()
+                .flatMap(node ->
+                        control
+                                .currentKeyOf(node)
+                                .map(key ->
+                                        RevocationList.Subject.key(
+                                                key.getEncoded(), "node " + node.node()))
+                                .stream())
+                .filter(key -> before.find(key).isEmpty() && after.find(key).isPresent())
+                .findFirst()
+                .map(key ->
+                        AdmissionCheck.Review.forbidden(
+                                "data[" + key.id() + "]",
+                                key.description()
+                                        + " is still in use; first give the node a new key, or"
+                                        + " remove it with `portolan nodes remove`"));
     }
 }

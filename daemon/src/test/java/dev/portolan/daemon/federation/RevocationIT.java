@@ -50,6 +50,7 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -218,6 +219,27 @@ class RevocationIT {
         assertThat(status(b, authority.issueClient(bob), "GET /api")).isEqualTo(200);
         assertThat(a.runAsAdmin("revoke", "certificate", directory.resolve("ca.crt")).output())
                 .contains("certificate of an authority");
+    }
+
+    @Test
+    void aKeyThatANodeStillUsesCannotBeRevoked() throws Exception {
+        Path file = directory.resolve("node.crt");
+        for (ConfiguredNode node : List.of(a, b)) {
+            ControlOptions options = node.node().control().options();
+            byte[] current =
+                    options.credentials().orElseThrow().current().chain().getFirst().getEncoded();
+            Files.writeString(
+                    file,
+                    "-----BEGIN CERTIFICATE-----\n%s\n-----END CERTIFICATE-----\n"
+                            .formatted(Base64.getMimeEncoder().encodeToString(current)));
+            assertThat(a.runAsAdmin("revoke", "certificate", file).output())
+                    .contains("node " + options.nodeId() + " is still in use");
+
+            IssuedCertificate replaced =
+                    authority.issueNode(
+                            new PeerIdentity(options.cluster(), options.nodeId()).uri());
+            succeed("revoke", "certificate", Files.writeString(file, replaced.certificatePem()));
+        }
     }
 
     @Test

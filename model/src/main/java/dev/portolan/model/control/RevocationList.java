@@ -112,6 +112,12 @@ public record RevocationList(Map<String, Revocation> entries) {
                 .orElseGet(() -> new RevocationList(Map.of()));
     }
 
+    /** Returns true if this list revokes a public key that the other does not. */
+    public boolean hasKeysBeyond(RevocationList other) {
+        return entries.keySet().stream()
+                .anyMatch(id -> id.startsWith("key.") && !other.entries.containsKey(id));
+    }
+
     public Optional<Revocation> find(Subject subject) {
         return Optional.ofNullable(entries.get(subject.id()));
     }

@@ -6,6 +6,8 @@ import dev.portolan.control.engines.embedded.RaftOptions;
 import dev.portolan.control.engines.etcd.EtcdCommandLog;
 import dev.portolan.control.raft.RaftTiming;
 import dev.portolan.control.raft.disk.FatalHandler;
+import dev.portolan.control.raft.peer.PeerIdentity;
+import dev.portolan.control.raft.peer.PeerKeyProbe;
 import dev.portolan.control.store.CommandProposer;
 import dev.portolan.control.store.FeatureLevelReporter;
 import dev.portolan.control.store.FileSnapshotStore;
@@ -29,6 +31,7 @@ import dev.portolan.model.control.BackupSource;
 import dev.portolan.model.control.ControlCluster;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
+import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.RevocationList;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.PlanCommitter;
@@ -43,6 +46,8 @@ import dev.portolan.model.volume.EpochStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
+import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Optional;
@@ -235,6 +240,30 @@ public final class ControlNode implements AutoCloseable {
     /** Applies {@link RevocationList#refusal} to this node's state and clock, without blocking. */
     public Optional<String> certificateRefusal(X509Certificate certificate, Optional<String> user) {
         return revocations(state()).refusal(certificate, user, options.clock().instant());
+    }
+
+    /**
+     * Asks a node for the key of its Raft port. Returns empty if it has none, or does not answer.
+     */
+    public Optional<PublicKey> currentKeyOf(NodeAddress node) {
+        if (log instanceof EtcdCommandLog || options.credentials().isEmpty()) {
+            return Optional.empty();
+        }
+        var probe =
+                new PeerKeyProbe(
+                        new PeerIdentity(options.cluster(), options.nodeId()),
+                        options.credentials().orElseThrow());
+        NodeAddress address =
+                options.routes().stream()
+                        .filter(route -> route.node().equals(node.node()))
+                        .findFirst()
+                        .orElse(node);
+        try {
+            return Optional.of(probe.keyOf(address));
+        } catch (IOException e) {
+            LOG.warn("event=key-unknown peer={} cause=\"{}\"", node.node(), e.getMessage());
+            return Optional.empty();
+        }
     }
 
     /** Returns the object store, which decrypts Secrets. {@link #state} holds them encrypted. */
