@@ -3,11 +3,13 @@ package dev.portolan.scheduler.loop;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
+import static dev.portolan.scheduler.loop.SchedulingManifests.patchOverride;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Taint;
+import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.placement.PluginResponse;
@@ -165,6 +167,30 @@ final class TenantIsolationTest {
         assertThat(harness.replicasByCluster("web-deployment")).isEqualTo(Map.of("lon", 3));
         assertThat(harness.findPlacement("web-deployment").orElseThrow().spec().dependencies())
                 .hasSize(1);
+    }
+
+    @Test
+    void aMovedSetAsideWorkloadGetsTheDependenciesOfItsNewMembersOverrides() {
+        harness.with(
+                aPolicy("all")
+                        .selecting("apps/v1", "Deployment")
+                        .withOverride(
+                                patchOverride(
+                                                "lon",
+                                                "/spec/template/spec/imagePullSecrets",
+                                                "[{'name': 'mirror'}]")
+                                        .replace("replace", "add")));
+        setAsideByServices();
+
+        algorithm = Scheduler.standard();
+        harness.with(aCluster("fra").withTaint(Taint.DRAINED, "", Taint.Effect.NoExecute));
+
+        assertThat(harness.replicasByCluster("web-deployment")).isEqualTo(Map.of("lon", 3));
+        assertThat(harness.findPlacement("web-deployment").orElseThrow().spec().dependencies())
+                .hasSize(2)
+                .contains(
+                        new Placement.Dependency(
+                                "", "secrets", "mirror", List.of(new ClusterName("lon"))));
     }
 
     @Test

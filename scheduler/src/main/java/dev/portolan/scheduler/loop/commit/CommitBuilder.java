@@ -161,13 +161,8 @@ public final class CommitBuilder {
                 .map(plan ->
                         beginCommit(
                                 key,
-                                PlacementRenderer.moved(
-                                        cache.get(key).orElseThrow(),
-                                        plan.clusters(),
-                                        plan.ordinals(),
-                                        plan.unplaced(),
-                                        plan.describeChange(),
-                                        now),
+                                PlacementRenderer.evacuated(
+                                        cache.get(key).orElseThrow(), plan, now),
                                 warning(
                                         workloads.template(key).orElseThrow(),
                                         "Moved",

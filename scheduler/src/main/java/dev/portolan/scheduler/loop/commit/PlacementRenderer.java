@@ -239,8 +239,24 @@ public final class PlacementRenderer {
         return moved(stored, clusters, ordinals, unplaced, reason, now);
     }
 
+    /** Returns the placement of a set-aside workload after a move. */
+    static Rendered evacuated(StoredObject stored, Plan plan, Instant now) {
+        Rendered moved =
+                moved(
+                        stored,
+                        plan.clusters(),
+                        plan.ordinals(),
+                        plan.unplaced(),
+                        plan.describeChange(),
+                        now);
+        ObjectNode root = moved.content().mutableCopy();
+        root.withObject("/spec")
+                .set("dependencies", Json.array(PlanDependencies.extend(moved.placement(), plan)));
+        return Rendered.of(root);
+    }
+
     /** Returns the placement with other clusters, and the rest of its spec unchanged. */
-    static Rendered moved(
+    private static Rendered moved(
             StoredObject stored,
             List<ClusterReplicas> clusters,
             Map<ClusterName, Long> ordinals,

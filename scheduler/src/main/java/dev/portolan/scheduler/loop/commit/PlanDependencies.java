@@ -8,6 +8,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.workload.MemberDemand;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,6 +33,25 @@ final class PlanDependencies {
         plan.workload().dependencies().forEach(key -> dependencies.add(dependency(key, List.of())));
         added.forEach((key, members) -> dependencies.add(dependency(key, members)));
         return dependencies;
+    }
+
+    /** Returns the dependencies of the last decision, and those that the plan's overrides add. */
+    static List<Placement.Dependency> extend(Placement last, Plan plan) {
+        Map<ResourceKey, Placement.Dependency> all = new LinkedHashMap<>();
+        last.spec().dependencies().forEach(kept -> all.put(kept.key(last.namespace()), kept));
+        for (Placement.Dependency added : of(plan)) {
+            if (!added.clusters().isEmpty()) {
+                all.merge(added.key(last.namespace()), added, PlanDependencies::union);
+            }
+        }
+        return List.copyOf(all.values());
+    }
+
+    private static Placement.Dependency union(
+            Placement.Dependency kept, Placement.Dependency added) {
+        List<ClusterName> members = new ArrayList<>(kept.clusters());
+        added.clusters().stream().filter(member -> !kept.goesTo(member)).forEach(members::add);
+        return new Placement.Dependency(kept.group(), kept.plural(), kept.name(), members);
     }
 
     private static Placement.Dependency dependency(ResourceKey key, List<ClusterName> members) {
