@@ -57,7 +57,14 @@ final class ReservationOperations {
     }
 
     ReserveResponse reserve(ReserveRequest request, UserIdentity caller, Placer placer) {
-        return retryOnConflict(() -> tryReserve(request, caller, placer));
+        ReserveResponse response = retryOnConflict(() -> tryReserve(request, caller, placer));
+        if (response.getDecision().getUnplaced() > 0) {
+            throw new RpcException(
+                    RpcException.Reason.CONFLICT,
+                    "the reservation is renewed, but no longer fits as a whole: "
+                            + response.getDecision().getReason());
+        }
+        return response;
     }
 
     ReleaseResponse release(ReleaseRequest request, UserIdentity caller) {
@@ -110,7 +117,7 @@ final class ReservationOperations {
                 .put(ReservationAnnotation.UNTIL_ANNOTATION, expiresAt.toString());
         Placement placement = placer.place(object.toString(), true, caller);
         var decision = PlacementProtos.toDecision(placement);
-        if (placement.status().unplaced() > 0) {
+        if (placement.status().unplaced() > 0 && stored.isEmpty()) {
             var _ =
                     release(
                             ReleaseRequest.newBuilder().setWorkload(decision.getWorkload()).build(),

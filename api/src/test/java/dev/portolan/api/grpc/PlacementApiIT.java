@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -162,6 +163,26 @@ final class PlacementApiIT {
                                 PlacementApiFixture.ADMIN_TOKEN))
                 .isEqualTo(GrpcStatus.ABORTED);
         assertThat(annotations("reserved")).doesNotContainKey("portolan.dev/reserved-until");
+    }
+
+    @Test
+    void aRenewalThatFallsShortKeepsTheReservation() throws Exception {
+        String manifest = inIncompleteGang("renewed");
+        var existing = ManifestWriter.parse(manifest);
+        existing.withObject("/metadata/annotations")
+                .put("portolan.dev/reserved-until", Instant.now().plusSeconds(60).toString());
+        existing.withObject("/spec").put("replicas", 1);
+        place(existing.toString(), false);
+        var renewal = ReserveRequest.newBuilder().setManifest(manifest).build();
+
+        assertThat(
+                        client.status(
+                                PlacementServiceGrpcClient.Reserve,
+                                renewal,
+                                PlacementApiFixture.ADMIN_TOKEN))
+                .isEqualTo(GrpcStatus.ABORTED);
+
+        assertThat(federation.deployment("renewed")).isPresent();
     }
 
     @Test
