@@ -54,6 +54,9 @@ final class TemplateStatusAggregator {
                             Map.entry(
                                     ResourceType.INGRESSES,
                                     TemplateStatusAggregator::aggregateLoadBalancer),
+                            Map.entry(
+                                    new ResourceType("apiregistration.k8s.io", "apiservices"),
+                                    CustomStatusAggregator::aggregate),
                             Map.entry(ResourceType.PODS, PodStatusAggregator::aggregate),
                             Map.entry(
                                     ResourceType.VOLUMES,

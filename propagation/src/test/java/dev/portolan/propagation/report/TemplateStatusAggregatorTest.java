@@ -261,6 +261,17 @@ class TemplateStatusAggregatorTest {
     }
 
     @Test
+    void anApiServiceIsAvailableOnceItIsAvailableEverywhere() {
+        var type = new ResourceType("apiregistration.k8s.io", "apiservices");
+        String available = "'conditions': [{'type': 'Available', 'status': '%s'}]";
+        assertThat(TemplateStatusAggregator.TYPES).contains(type);
+        given(type, available.formatted("True"), available.formatted("False"));
+        assertThat(status("/conditions/0/status")).isEqualTo("False");
+        report(LON, available.formatted("True"));
+        assertThat(status("/conditions/0/status")).isEqualTo("True");
+    }
+
+    @Test
     void aVolumeIsBoundOnceItIsBoundEverywhere() {
         given(ResourceType.VOLUMES, "'phase': 'Bound'", "'phase': 'Available'");
         assertThat(status("/phase")).isEqualTo("Available");
