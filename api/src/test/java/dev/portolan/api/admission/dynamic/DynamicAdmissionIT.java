@@ -293,6 +293,12 @@ final class DynamicAdmissionIT {
                         .contains("lets the policy read objects"));
 
         grant("mallory", "", "secrets", "get");
+        grant("mallory", "*", "*", "get");
+        objects.forEach(object ->
+                assertThat(post(mallory, object, "").text())
+                        .contains("lets the policy read objects", "portolan-system"));
+
+        grant("mallory", "portolan.dev", "memberclusters/system", "place");
 
         objects.forEach(object -> mustCreate(mallory, object));
     }
