@@ -39,6 +39,7 @@ public record PropagationControls(
      * One Placement's use of an object, as the placed object or as a dependency.
      *
      * @param workload the placed object
+     * @param revoked the members on which the author of the policy lacks the verb {@code place}
      * @param suspendedBy the annotation or policy that suspends the placed object
      * @param keptFor the object whose template or policy asks to keep the used object's copies
      * @param annotatedSuspended whether the used object has the suspend annotation itself
@@ -46,6 +47,7 @@ public record PropagationControls(
     public record Use(
             ResourceKey workload,
             Set<ClusterName> members,
+            Set<ClusterName> revoked,
             Optional<String> suspendedBy,
             boolean annotatedSuspended,
             Optional<ResourceKey> keptFor,
@@ -57,6 +59,13 @@ public record PropagationControls(
         uses = PersistentMap.copyOf(uses);
         awaitingStart = PersistentSet.copyOf(awaitingStart);
         suspendedMembers = Set.copyOf(suspendedMembers);
+    }
+
+    /** Returns true if every policy that has put an object in a member has lost the right to. */
+    public boolean isRevoked(ResourceKey key, ClusterName member) {
+        List<Use> here =
+                usesOf(key).stream().filter(use -> use.members().contains(member)).toList();
+        return !here.isEmpty() && here.stream().allMatch(use -> use.revoked().contains(member));
     }
 
     List<Use> usesOf(ResourceKey key) {

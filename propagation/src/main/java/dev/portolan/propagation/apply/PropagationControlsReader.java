@@ -1,5 +1,6 @@
 package dev.portolan.propagation.apply;
 
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.DriftRule;
@@ -53,7 +54,10 @@ public record PropagationControlsReader(
      * @param isControlled tests a key for {@link #isControlled}
      */
     public List<PropagationControls.Use> usesOf(
-            ResourceKey key, List<PlacedWorkload> users, Predicate<ResourceKey> isControlled) {
+            ResourceKey key,
+            List<PlacedWorkload> users,
+            Predicate<ResourceKey> isControlled,
+            Function<PlacedWorkload, Set<ClusterName>> revokedMembers) {
         List<PlacedWorkload> propagating =
                 users.stream().filter(user -> user.propagates(key)).toList();
         boolean isAffected =
@@ -62,19 +66,21 @@ public record PropagationControlsReader(
                                 .anyMatch(user ->
                                         isControlled.test(user.workload())
                                                 || !isCurrent(user)
+                                                || !revokedMembers.apply(user).isEmpty()
                                                 || deleted.containsKey(user.workload())
                                                 || !policySettings(user.placement())
                                                         .equals(ControlSettings.NONE));
         return isAffected
                 ? propagating.stream()
                         .sorted(Comparator.comparing(PlacedWorkload::workload))
-                        .map(user -> use(key, user))
+                        .map(user -> use(key, user, revokedMembers.apply(user)))
                         .toList()
                 : List.of();
     }
 
     /** Of a deleted Placement, template or policy, only the wish to keep the copies counts. */
-    private PropagationControls.Use use(ResourceKey key, PlacedWorkload user) {
+    private PropagationControls.Use use(
+            ResourceKey key, PlacedWorkload user, Set<ClusterName> revoked) {
         ControlSettings own = settings(key);
         ControlSettings template = settings(user.workload());
         ControlSettings policy = policySettings(user.placement());
@@ -91,6 +97,7 @@ public record PropagationControlsReader(
         return new PropagationControls.Use(
                 user.workload(),
                 Set.copyOf(user.members()),
+                revoked,
                 suspendedBy,
                 own.suspend(),
                 own.keeps()

@@ -61,6 +61,7 @@ final class SuspensionRule {
                         isCreation && isNeededByUnsuspendedWorkload(key)
                                 ? Optional.empty()
                                 : ownSuspension(key))
+                .or(() -> revocation(apply))
                 .or(() -> scalesDown ? blockedMove(key) : Optional.empty())
                 .filter(_ -> !(isCreation && servesProtectedWorkload(key)));
     }
@@ -141,6 +142,18 @@ final class SuspensionRule {
                                 && use.members().contains(context.member()));
     }
 
+    private Optional<String> revocation(CopyPlan.Apply apply) {
+        // A StatefulSet is stopped before it leaves.
+        if (apply.key().type().equals(ResourceType.STATEFUL_SETS)
+                && ClaimRetention.isStopped(apply.body())) {
+            return Optional.empty();
+        }
+        return apply.verb() == CopyPlan.Verb.APPLY
+                        && controls.isRevoked(apply.key(), context.member())
+                ? Optional.of("waits while its policy's author lacks the verb \"place\" here")
+                : Optional.empty();
+    }
+
     private Optional<String> memberSuspension() {
         return controls.suspendedMembers().contains(context.member())
                 ? Optional.of("waits while the member is suspended")
@@ -189,6 +202,7 @@ final class SuspensionRule {
     boolean holdsDependencies(ResourceKey key) {
         return !DEPENDENCY_TYPES.contains(key.type())
                 && !isDerived(key)
-                && ownSuspension(key).or(() -> blockedMove(key)).isPresent();
+                && (controls.isRevoked(key, context.member())
+                        || ownSuspension(key).or(() -> blockedMove(key)).isPresent());
     }
 }

@@ -4,6 +4,7 @@ import dev.portolan.controller.Controller;
 import dev.portolan.controller.Listeners;
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
+import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.ResourceKey;
@@ -105,8 +106,8 @@ public final class FederationFeed {
         }
 
         /**
-         * A policy's status counts its workloads, so it changes with each new one. Propagation does
-         * not read it, and would derive all of them again.
+         * A policy's status counts its workloads, so it changes with each new one. Propagation
+         * reads only its author, and would derive all of them again.
          */
         private static boolean isPolicyStatus(WatchEvent event) {
             return event.type() == WatchEvent.Type.MODIFIED
@@ -114,6 +115,10 @@ public final class FederationFeed {
                     && event.previous()
                             .map(StoredObject::content)
                             .filter(event.object().content()::equalsIgnoringStatus)
+                            .map(before -> before.at("status", PolicyAuthor.FIELD))
+                            .filter(
+                                    event.object().content().at("status", PolicyAuthor.FIELD)
+                                            ::equals)
                             .isPresent();
         }
 

@@ -57,6 +57,8 @@ public final class FederationIndex {
     private final ServiceIndex services = new ServiceIndex();
 
     private PersistentMap<ResourceKey, StoredObject> objects = PersistentMap.empty();
+    private final PermissionIndex permissions =
+            new PermissionIndex(key -> objects.find(key), this::list);
     private PersistentMap<ResourceKey, StoredObject> deleted = PersistentMap.empty();
     private PersistentMap<ClusterName, Member> members = PersistentMap.empty();
     private PersistentSet<ClusterName> suspendedMembers = PersistentSet.empty();
@@ -103,7 +105,7 @@ public final class FederationIndex {
         changed.forEach(key -> outdated.objects().addAll(governedBy(key, before)));
         boolean storageChanged = updateMembers(changed);
         placements.update(
-                Sets.union(changed, updateKinds(changed)),
+                Sets.union(changed, Sets.union(updateKinds(changed), permissions.update(changed))),
                 objects,
                 deleted,
                 this::definitionsOf,
@@ -287,7 +289,12 @@ public final class FederationIndex {
     }
 
     private void updateUses(ResourceKey key, PropagationControlsReader reader) {
-        var found = reader.usesOf(key, placements.allUsersOf(key), controlled::contains);
+        var found =
+                reader.usesOf(
+                        key,
+                        placements.allUsersOf(key),
+                        controlled::contains,
+                        permissions::revokedMembers);
         uses = found.isEmpty() ? uses.without(key) : uses.with(key, found);
     }
 

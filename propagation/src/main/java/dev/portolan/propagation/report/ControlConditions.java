@@ -134,6 +134,10 @@ final class ControlConditions {
         membersOf(placement)
                 .filter(controls.suspendedMembers()::contains)
                 .forEach(member -> causes.add("member " + member + " is suspended"));
+        membersOf(placement)
+                .filter(member -> controls.isRevoked(workload, member))
+                .forEach(member ->
+                        causes.add("the policy's author lacks the verb \"place\" on " + member));
         if (causes.isEmpty()) {
             return Optional.empty();
         }

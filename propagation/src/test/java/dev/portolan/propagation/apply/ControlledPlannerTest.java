@@ -62,6 +62,33 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
     }
 
     @Test
+    void aRevokedMemberGetsNoUpdatesButCanBeLeft() {
+        authorIn("team");
+        grantPlace(FRA);
+        put(
+                ResourceType.DEPLOYMENTS,
+                deployment("web", 1).edit(root -> root.withObject("/spec").put("paused", true)));
+        put(
+                ResourceType.CONFIG_MAPS,
+                configMap("settings").edit(root -> root.withObject("/data").put("run", "new")));
+        assertThat(writes()).containsOnlyKeys(WEB, SETTINGS);
+
+        grantPlace(LON);
+        assertThat(writes()).isEmpty();
+        assertThat(planWeb(CopyState.EMPTY).finding().orElseThrow().message())
+                .contains("lacks the verb");
+        grantPlace(FRA);
+        assertThat(writes()).containsOnlyKeys(WEB, SETTINGS);
+        grantPlace(LON);
+        authorIn("system:masters");
+        assertThat(writes()).containsOnlyKeys(WEB, SETTINGS);
+
+        authorIn("team");
+        placement("Deployment", "web", LON);
+        assertThat(writes()).isEqualTo(Map.of(WEB, "DELETE", SETTINGS, "DELETE"));
+    }
+
+    @Test
     void aNewLeaderReleasesKeptCopiesFromTheirMarksAlone() {
         policy(KEEP);
         settle();
@@ -414,6 +441,36 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
                                   'dependencies': [{'plural': 'configmaps', 'name': 'settings'}]}}
                         """
                                 .formatted(name, kind.toLowerCase(Locale.ROOT), kind, member)));
+    }
+
+    private void authorIn(String group) {
+        put(
+                POLICY.type(),
+                objects.get(POLICY)
+                        .content()
+                        .edit(root ->
+                                root.withObject("/status/author")
+                                        .put("user", "edda")
+                                        .putArray("groups")
+                                        .add(group)));
+    }
+
+    private void grantPlace(ClusterName member) {
+        put(
+                ResourceType.CLUSTER_ROLES,
+                json(
+"""
+{'metadata': {'name': 'place'}, 'rules': [{'verbs': ['place'], 'apiGroups': ['portolan.dev'],
+ 'resources': ['memberclusters'], 'resourceNames': ['%s']}]}
+"""
+                                .formatted(member)));
+        put(
+                ResourceType.ROLE_BINDINGS,
+                json(
+"""
+{'metadata': {'namespace': 'shop', 'name': 'place'},
+ 'subjects': [{'kind': 'Group', 'name': 'team'}], 'roleRef': {'kind': 'ClusterRole', 'name': 'place'}}
+"""));
     }
 
     private void suspend(ClusterName member) {

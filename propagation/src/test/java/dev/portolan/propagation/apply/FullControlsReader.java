@@ -266,6 +266,7 @@ public final class FullControlsReader {
                 placement.spec().clusters().stream()
                         .map(ClusterReplicas::cluster)
                         .collect(Collectors.toUnmodifiableSet()),
+                Set.of(),
                 suspendedBy,
                 own.suspend(),
                 own.keeps() ? Optional.of(key) : Optional.of(workload).filter(_ -> inheritsKeep),

@@ -1,0 +1,94 @@
+package dev.portolan.propagation.desired;
+
+import dev.portolan.model.access.PlacePermission;
+import dev.portolan.model.access.PolicyAuthor;
+import dev.portolan.model.access.RuleResolver;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.propagation.apply.PlacedWorkload;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Follows the members on which each policy's author has the verb {@code place}. Not thread-safe.
+ */
+final class PermissionIndex {
+    private final Function<ResourceKey, Optional<StoredObject>> objects;
+    private final RuleResolver rules;
+    private final Map<ResourceKey, Map<Namespace, PlacePermission>> byPolicy = new HashMap<>();
+
+    PermissionIndex(
+            Function<ResourceKey, Optional<StoredObject>> objects,
+            BiFunction<ResourceType, Namespace, List<Document>> lister) {
+        this.objects = objects;
+        // An unreadable binding grants nothing, and the API's authorizer logs it.
+        rules =
+                new RuleResolver(
+                        lister, key -> objects.apply(key).map(StoredObject::content), (_, _) -> {});
+    }
+
+    /** Returns the policies whose permissions the changed roles and bindings have altered. */
+    Set<ResourceKey> update(Set<ResourceKey> changed) {
+        changed.forEach(byPolicy::remove);
+        Set<Namespace> scopes =
+                changed.stream()
+                        .filter(key -> key.type().group().equals(RuleResolver.RBAC_GROUP))
+                        .map(ResourceKey::namespace)
+                        .collect(Collectors.toSet());
+        if (scopes.isEmpty()) {
+            return Set.of();
+        }
+        Set<ResourceKey> altered = new HashSet<>();
+        byPolicy.forEach((policy, known) ->
+                known.forEach((namespace, permission) -> {
+                    if ((scopes.contains(Namespace.NONE) || scopes.contains(namespace))
+                            && !permission.equals(resolve(policy, namespace))) {
+                        altered.add(policy);
+                    }
+                }));
+        altered.forEach(byPolicy::remove);
+        return altered;
+    }
+
+    /** Returns the members of a Placement that its policy may no longer use. */
+    Set<ClusterName> revokedMembers(PlacedWorkload placed) {
+        ResourceKey workload = placed.workload();
+        Namespace namespace =
+                workload.type().equals(ResourceType.NAMESPACES)
+                        ? Namespace.of(workload.name())
+                        : workload.namespace();
+        PlacePermission permission =
+                placed.placement()
+                        .policyKey()
+                        .filter(policy -> objects.apply(policy).isPresent())
+                        .map(policy ->
+                                byPolicy.computeIfAbsent(policy, _ -> new HashMap<>())
+                                        .computeIfAbsent(
+                                                namespace, _ -> resolve(policy, namespace)))
+                        .orElse(PlacePermission.EVERYWHERE);
+        return permission.everywhere()
+                ? Set.of()
+                : placed.members().stream()
+                        .filter(member -> !permission.allows(member))
+                        .collect(Collectors.toUnmodifiableSet());
+    }
+
+    private PlacePermission resolve(ResourceKey policy, Namespace namespace) {
+        return objects.apply(policy)
+                .flatMap(stored -> PolicyAuthor.of(stored.content()))
+                .map(author -> PlacePermission.of(rules, author, namespace))
+                .orElse(PlacePermission.EVERYWHERE);
+    }
+}
