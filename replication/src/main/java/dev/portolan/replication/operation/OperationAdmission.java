@@ -101,6 +101,10 @@ final class OperationAdmission {
             return reject(
                     "InvalidTarget", target + " cannot be both the target and attested as stopped");
         }
+        Optional<String> otherClaims = view.otherClaimsIn(target);
+        if (otherClaims.isPresent() && !view.isGrantedTo(target)) {
+            return reject("InvalidTarget", otherClaims.get());
+        }
         for (GroupView group : view.groups()) {
             Grant grant = group.grant().orElseThrow();
             if (!grant.primary().equals(target)) {

@@ -123,6 +123,19 @@ class MemberRolesIT {
             federation.request("move", "'type': 'Relocate', 'target': 'lon'");
             await().until(() -> federation.operation("move").hasEnded());
             assertThat(federation.operation("move").reason()).isEqualTo("InvalidTarget");
+
+            federation.isolate("fra");
+            TestbedProbes.awaitStatus(
+                    federation,
+                    status ->
+                            status.phase().equals("Fenced")
+                                    && status.reason().contains("ordinals in lon"));
+            federation.request(
+                    "force", "'type': 'Failover', 'target': 'lon', 'acceptDataLoss': true");
+            await().until(() -> federation.operation("force").hasEnded());
+            assertThat(federation.operation("force").reason()).isEqualTo("InvalidTarget");
+            assertThat(federation.operation("force").message()).contains("ordinals in lon");
+            assertThat(federation.backup().orElseThrow().primary().value()).isEqualTo("fra");
         }
     }
 
