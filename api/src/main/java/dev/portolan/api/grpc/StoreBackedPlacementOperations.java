@@ -34,6 +34,7 @@ import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceStore.Subscription;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
+import dev.portolan.model.workload.ReservationAnnotation;
 import dev.portolan.model.workload.WorkloadRef;
 
 import java.time.Duration;
@@ -139,6 +140,8 @@ public final class StoreBackedPlacementOperations implements PlacementOperations
         String version = stored.text("metadata", "resourceVersion");
         // A write that changes nothing causes no decision, even if the scores have drifted.
         boolean isRepeated = version.equals(checked.text("metadata", "resourceVersion"));
+        // Nor does a renewal end a shortfall that a dry run misses, such as an incomplete gang.
+        boolean isReserved = ReservationAnnotation.expiry(stored).isPresent();
         ResourceKey key = Placement.key(planned.workload().ref());
         return placementReader
                 .current(key)
@@ -148,7 +151,9 @@ public final class StoreBackedPlacementOperations implements PlacementOperations
                                 key,
                                 Revision.parse(version),
                                 older ->
-                                        isRepeated
+                                        (isRepeated
+                                                        || (isReserved
+                                                                && older.status().unplaced() > 0))
                                                 ? isSameDemand(older, planned)
                                                 : isSameDecision(older, planOrThrow(stored))));
     }

@@ -182,6 +182,13 @@ final class PlacementApiIT {
                                 PlacementApiFixture.ADMIN_TOKEN))
                 .isEqualTo(GrpcStatus.ABORTED);
 
+        var unchanged = renewal.toBuilder().setSeconds(600).build();
+        assertThat(
+                        client.status(
+                                PlacementServiceGrpcClient.Reserve,
+                                unchanged,
+                                PlacementApiFixture.ADMIN_TOKEN))
+                .isEqualTo(GrpcStatus.ABORTED);
         assertThat(federation.deployment("renewed")).isPresent();
     }
 
