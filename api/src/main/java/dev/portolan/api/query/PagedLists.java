@@ -5,6 +5,7 @@ import com.google.common.cache.CacheBuilder;
 
 import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.security.UserIdentity;
+import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.resource.ResourceList;
 
 import java.time.Duration;
@@ -32,16 +33,22 @@ public final class PagedLists {
 
     /** A list request, with its revision in place of its {@code continue} token. */
     private record Key(
-            UserIdentity caller, String path, String accept, Map<String, List<String>> query) {}
+            UserIdentity caller,
+            PlacePermission visible,
+            String path,
+            String accept,
+            Map<String, List<String>> query) {}
 
     /**
      * Returns a page. Most lists end with their first page, so a collection is kept from the second
      * one on.
      *
+     * @param visible the permission by which {@code scan} filters; a change discards its result
      * @param scan reads the collection, at the revision of {@code after} if that is present
      */
     public ListPage page(
             ApiRequest request,
+            PlacePermission visible,
             ListSelector selector,
             Optional<ContinueToken> after,
             int limit,
@@ -53,6 +60,7 @@ public final class PagedLists {
         var key =
                 new Key(
                         request.caller(),
+                        visible,
                         request.path(),
                         request.accept(),
                         request.withParameter("continue", revision).query());

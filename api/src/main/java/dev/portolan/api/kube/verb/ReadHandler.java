@@ -11,6 +11,7 @@ import dev.portolan.api.query.ListSelector;
 import dev.portolan.api.query.PagedLists;
 import dev.portolan.api.query.ResourceVersionOptions;
 import dev.portolan.api.schema.VersionConversion;
+import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceList;
 import dev.portolan.model.resource.ResourceStore;
@@ -88,7 +89,9 @@ public final class ReadHandler {
                                             resourceRequest.kind(), all.items()))
                             : all;
                 };
-        return new ReadResult<>(pagedLists.page(request, selector, after, limit, scan), warnings);
+        return new ReadResult<>(
+                pagedLists.page(request, PlacePermission.EVERYWHERE, selector, after, limit, scan),
+                warnings);
     }
 
     private ReadResult<ResourceList> readAll(

@@ -33,8 +33,13 @@ final class ViewAccess {
         return visibleTo(request.caller());
     }
 
+    /** Returns the members whose own objects the caller may see. */
+    PlacePermission systemPermission(UserIdentity caller) {
+        return authorizer.placePermission(caller, Namespace.SYSTEM);
+    }
+
     Predicate<ViewEntry> visibleTo(UserIdentity caller) {
-        PlacePermission system = authorizer.placePermission(caller, Namespace.SYSTEM);
+        PlacePermission system = systemPermission(caller);
         return entry ->
                 entry.origin()
                         .map(origin ->
@@ -53,7 +58,7 @@ final class ViewAccess {
     void requirePlace(ResourceRequest request, ClusterName member) {
         UserIdentity caller = request.caller();
         if (!authorizer.placePermission(caller, request.namespace()).allows(member)
-                && !authorizer.placePermission(caller, Namespace.SYSTEM).allows(member)) {
+                && !systemPermission(caller).allows(member)) {
             throw ApiErrors.forbidden(
                     request.key(),
                     "it runs in member %s, but User \"%s\" lacks the verb \"%s\" on that MemberCluster; ask an administrator to grant it"

@@ -19,6 +19,7 @@ import dev.portolan.api.query.PagedLists;
 import dev.portolan.api.query.ResourceVersionOptions;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.schema.column.PrinterColumn;
+import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceList;
@@ -105,6 +106,7 @@ final class ViewReadHandler {
     }
 
     ApiResponse list(ResourceRequest request) throws InterruptedException {
+        PlacePermission system = access.systemPermission(request.caller());
         Predicate<ViewEntry> visible = access.require(request, "list");
         ApiRequest http = request.request();
         ObjectRenderer renderer = renderer(request);
@@ -130,7 +132,7 @@ final class ViewReadHandler {
                                         .orElseGet(view.cache()::snapshot),
                                 lens(request, view.cache(), visible));
         return renderer.renderList(
-                pagedLists.page(http, selector(request), after, limit, scan), warnings);
+                pagedLists.page(http, system, selector(request), after, limit, scan), warnings);
     }
 
     ApiResponse watch(ResourceRequest request, Supplier<ApiResponse> stored)

@@ -10,6 +10,8 @@ import static org.awaitility.Awaitility.await;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Write;
 
 import org.junit.jupiter.api.AfterEach;
@@ -74,6 +76,25 @@ class FederatedViewIT {
                         PODS + "?resourceVersion=" + first.text("metadata", "resourceVersion"));
         await().untilAsserted(() ->
                 assertThat(events).containsExactly("ADDED b.alpha", "MODIFIED a.alpha"));
+    }
+
+    @Test
+    void laterPagesOmitARevokedMember() {
+        view.allowPlace("memberclusters/system", "alpha");
+        List.of("a", "b", "c").forEach(name -> members.putPod("alpha", "default", name, "", ""));
+        members.putPod("alpha", "default", "d", "Deployment", "web");
+        String page = PODS + "?limit=1&continue=";
+        String second = view.get(ANN, page).text("metadata", "continue");
+        String third = view.get(ANN, page + second).text("metadata", "continue");
+        assertThat(view.names(ANN, page + third)).containsExactly("c.alpha");
+
+        view.store.write(
+                new Write.Delete(
+                        ResourceKey.of(ResourceType.CLUSTER_ROLES, "memberclusters-system-alpha"),
+                        Optional.empty()));
+
+        await().untilAsserted(
+                        () -> assertThat(view.names(ANN, page + third)).containsExactly("d.alpha"));
     }
 
     @Test
