@@ -211,6 +211,13 @@ final class ApplyPlanner {
                 holds.add(DependencyHold.OVERRIDE_FAILS);
                 waitFor(PodLimits.UNRESERVED);
                 keepLastCopy(desired, replicas);
+            } else if (apply.isPresent() && changesRevokedCopy(numbered)) {
+                finding =
+                        Optional.of(
+                                new ControlFinding(
+                                        ControlFinding.Kind.Suspended, SuspensionRule.REVOKED));
+                waitFor(SuspensionRule.REVOKED);
+                keepLastCopy(desired, replicas);
             } else if (apply.isPresent() && desired.overrides().hasRules()) {
                 admit(numbered, apply.get().body());
             }
@@ -218,6 +225,13 @@ final class ApplyPlanner {
             keepLastCopy(desired, replicas);
             throw e;
         }
+    }
+
+    /** Fencing passes the {@link SuspensionRule}, so it must not carry new content. */
+    private boolean changesRevokedCopy(DesiredObject desired) {
+        return desired.isProtected()
+                && context.controls().isRevoked(key, context.member())
+                && live.filter(copy -> !isMadeFrom(desired, copy)).isPresent();
     }
 
     private void keepLastCopy(DesiredObject desired, int replicas) {

@@ -22,9 +22,12 @@ import java.util.stream.Stream;
 /**
  * Decides which planned writes to one member a suspension holds back. Derived objects, such as
  * service imports, are never held: stale endpoints would misdirect traffic. Nor are the writes on
- * which the fencing and failover of a protected workload rest. Pure.
+ * which the fencing and failover of a protected workload rest, except that a revoked member gets no
+ * new copy of the workload or its configuration. Pure.
  */
 final class SuspensionRule {
+    static final String REVOKED = "waits while its policy's author lacks the verb \"place\" here";
+
     /** The types that a suspended copy may still use although its template no longer names them. */
     private static final Set<ResourceType> DEPENDENCY_TYPES =
             Set.of(
@@ -46,8 +49,17 @@ final class SuspensionRule {
     Optional<String> reasonToHold(CopyPlan.Apply apply) {
         ResourceKey key = apply.key();
         boolean isCreation = apply.cached().isEmpty();
-        if (isDerived(key) || isFencing(apply, context)) {
+        if (isDerived(key)) {
             return Optional.empty();
+        }
+        if (isFencing(apply, context)) {
+            return isCreation ? revocation(apply) : Optional.empty();
+        }
+        if (isCreation && servesProtectedWorkload(key)) {
+            boolean holdsVolumes =
+                    key.type().equals(ResourceType.NAMESPACES)
+                            || key.type().equals(ResourceType.VOLUME_CLAIMS);
+            return holdsVolumes ? Optional.empty() : revocation(apply);
         }
         boolean scalesDown =
                 apply.verb() == CopyPlan.Verb.APPLY
@@ -62,8 +74,7 @@ final class SuspensionRule {
                                 ? Optional.empty()
                                 : ownSuspension(key))
                 .or(() -> revocation(apply))
-                .or(() -> scalesDown ? blockedMove(key) : Optional.empty())
-                .filter(_ -> !(isCreation && servesProtectedWorkload(key)));
+                .or(() -> scalesDown ? blockedMove(key) : Optional.empty());
     }
 
     /** Returns the reason to hold a delete back, or empty if the copy may be deleted. */
@@ -145,12 +156,13 @@ final class SuspensionRule {
     private Optional<String> revocation(CopyPlan.Apply apply) {
         // A StatefulSet is stopped before it leaves.
         if (apply.key().type().equals(ResourceType.STATEFUL_SETS)
+                && !context.isPlacedHere(apply.key())
                 && ClaimRetention.isStopped(apply.body())) {
             return Optional.empty();
         }
         return apply.verb() == CopyPlan.Verb.APPLY
                         && controls.isRevoked(apply.key(), context.member())
-                ? Optional.of("waits while its policy's author lacks the verb \"place\" here")
+                ? Optional.of(REVOKED)
                 : Optional.empty();
     }
 

@@ -89,6 +89,52 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
     }
 
     @Test
+    void aRevokedMemberStopsAndStartsAProtectedWorkloadWithTheContentOfItsCopy() {
+        protectedWorkloads.add(WEB);
+        settle();
+        authorIn("team");
+        put(
+                ResourceType.DEPLOYMENTS,
+                deployment("web", 1)
+                        .edit(root ->
+                                root.withObject("/spec/template/spec").put("hostname", "new")));
+        ResourceKey placement = key(ResourceType.PLACEMENTS, "web-deployment");
+
+        for (int replicas : new int[] {0, 1}) {
+            put(
+                    placement.type(),
+                    objects.get(placement)
+                            .content()
+                            .edit(root -> {
+                                root.withObject("/spec").put("replicas", replicas);
+                                root.withObject("/spec/clusters/0").put("replicas", replicas);
+                            }));
+            settle();
+            assertThat(liveObjects.get(WEB).at("spec", "replicas").asInt()).isEqualTo(replicas);
+            assertThat(liveObjects.get(WEB).node().findValuesAsText("hostname")).isEmpty();
+        }
+        liveObjects.compute(WEB, (_, copy) -> GateContainer.addTo(copy, "forged"));
+        settle();
+        assertThat(liveObjects.get(WEB).node().findValuesAsText("image")).contains("gate:1");
+        assertThat(liveObjects.get(WEB).node().findValuesAsText("hostname")).isEmpty();
+
+        grantPlace(FRA);
+        settle();
+        assertThat(liveObjects.get(WEB).node().findValuesAsText("hostname")).containsExactly("new");
+    }
+
+    @Test
+    void aRevokedMemberGetsNoNewCopyOfAProtectedWorkloadOrItsConfiguration() {
+        protectedWorkloads.add(WEB);
+        authorIn("team");
+        liveObjects.clear();
+        assertThat(writes()).isEmpty();
+
+        grantPlace(FRA);
+        assertThat(writes()).containsOnlyKeys(WEB, SETTINGS);
+    }
+
+    @Test
     void aNewLeaderReleasesKeptCopiesFromTheirMarksAlone() {
         policy(KEEP);
         settle();
