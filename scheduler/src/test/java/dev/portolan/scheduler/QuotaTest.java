@@ -59,7 +59,7 @@ final class QuotaTest {
         assertThat(verdict(plan, "lon").reason())
                 .startsWith(
                         "gets no replicas, because quota team of namespace shop allows 16 cpu, of"
-                            + " which other workloads use 12, but 3 replicas ask for 9");
+                                + " which other workloads use 12, but 3 replicas ask for 9");
     }
 
     @Test
@@ -78,7 +78,7 @@ final class QuotaTest {
                     .returns("quota", PlacementVerdict::refusedBy)
                     .returns(
                             "quota team of namespace shop allows 14 cpu, of which other workloads"
-                                + " use 12, but 1 replica asks for 3, so it admits none",
+                                    + " use 12, but 1 replica asks for 3, so it admits none",
                             PlacementVerdict::reason);
         }
     }
@@ -120,7 +120,7 @@ final class QuotaTest {
         assertThat(decide(web, evenly()).reason())
                 .endsWith(
                         "allows 2Gi memory, but 5 replicas ask for 5Gi, so it admits only 2"
-                            + " replicas");
+                                + " replicas");
     }
 
     @Test
@@ -136,7 +136,7 @@ final class QuotaTest {
         assertThat(verdict(withoutFra, "fra").reason())
                 .isEqualTo(
                         "quota team of namespace shop allows 4 cpu on fra, of which other workloads"
-                            + " use 2, but 4 replicas ask for 12, so it admits none");
+                                + " use 2, but 4 replicas ask for 12, so it admits none");
     }
 
     @Test

@@ -126,7 +126,7 @@ final class RunningWorkloadTest {
         assertThat(verdict(plan, "fra").reason())
                 .startsWith(
                         "keeps 2 of 3 replicas for lack of another place, although fra has the"
-                            + " taint maintenance:NoExecute");
+                                + " taint maintenance:NoExecute");
     }
 
     @Test

@@ -103,7 +103,7 @@ final class SchedulerTest {
         assertThat(plan.reason())
                 .isEqualTo(
                         "9 replicas, divided evenly: 3 on fra and 2 on lon; 4 replicas are"
-                            + " unplaced");
+                                + " unplaced");
     }
 
     @Test
@@ -141,7 +141,7 @@ final class SchedulerTest {
         assertThat(waiting.reason())
                 .isEqualTo(
                         "waits for a workload with app=db, but none is running; 2 clusters are"
-                            + " excluded by the policy's workloadAffinity");
+                                + " excluded by the policy's workloadAffinity");
 
         Plan placed =
                 decide(aFleet(aCluster("fra"), aCluster("lon")).withWorkload("db", "lon"), request);

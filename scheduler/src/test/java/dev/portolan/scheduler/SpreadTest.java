@@ -338,7 +338,7 @@ final class SpreadTest {
                                 aPolicy("p").dividing(Division.Even).withMaxClusters(1)))
                 .startsWith(
                         "PlacementPolicy shop/p limits the number of clusters or groups, and others"
-                            + " have more capacity; has room for 2 replicas");
+                                + " have more capacity; has room for 2 replicas");
         assertThat(reason("b", fleet, web(9), aPolicy("p").dividing(Division.Even).allOrNothing()))
                 .startsWith("all 9 replicas are required (allOrNothing); has room for 2 replicas");
         assertThat(

@@ -157,7 +157,7 @@ public final class RbacAuthorizer {
         if (isForSystemSecrets(object)) {
             denial +=
                     "; these Secrets need a RoleBinding in that namespace, or also the verb"
-                        + " \"place\" on memberclusters/system";
+                            + " \"place\" on memberclusters/system";
         }
         String plural = object.resource().split("/", 2)[0];
         String subject =

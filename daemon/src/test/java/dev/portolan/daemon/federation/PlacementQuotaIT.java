@@ -73,7 +73,7 @@ class PlacementQuotaIT {
 
         String expectedReason =
                 "quota compute of namespace team allows 400m cpu, of which other workloads use"
-                    + " 100m, but 5 replicas ask for 500m, so it admits only 3 replicas";
+                        + " 100m, but 5 replicas ask for 500m, so it admits only 3 replicas";
         assertThat(kubectl.run("describe", "placement", "web-deployment", "-n", "team").out())
                 .contains(expectedReason);
         assertThat(kubectl.run("get", "events", "-n", "team").out())
@@ -95,7 +95,7 @@ class PlacementQuotaIT {
                                 .err())
                 .contains(
                         "quota compute of namespace team allows 1 cpu, of which other workloads use"
-                            + " 100m, but 5 replicas ask for 1250m");
+                                + " 100m, but 5 replicas ask for 1250m");
 
         apply(quota("200m"));
         awaitUsed("requests.cpu: 600m/200m");

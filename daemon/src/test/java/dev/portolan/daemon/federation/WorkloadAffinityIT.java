@@ -45,7 +45,7 @@ class WorkloadAffinityIT {
                 "shop",
                 "{.status.reason}",
                 "waits for a workload with app=db, but none is running; 3 clusters are excluded by"
-                    + " the policy's workloadAffinity");
+                        + " the policy's workloadAffinity");
 
         federation.apply(policy("db", "clusterAffinity: {clusterNames: [gcp-london]}"));
         federation.apply(deployment("db"));

@@ -109,11 +109,11 @@ final class PlacementQuotaTest {
         assertThat(limit.rejectionMessage(requested))
                 .isEqualTo(
                         "quota team of namespace shop allows 16Gi memory on fra, of which other"
-                            + " workloads use 11Gi, but 2 replicas ask for 4Gi");
+                                + " workloads use 11Gi, but 2 replicas ask for 4Gi");
         assertThat(QuotaLimit.stripUsage(limit.rejectionMessage(requested)))
                 .isEqualTo(
                         "quota team of namespace shop allows 16Gi memory on fra, but 2 replicas ask"
-                            + " for 4Gi");
+                                + " for 4Gi");
     }
 
     @Test

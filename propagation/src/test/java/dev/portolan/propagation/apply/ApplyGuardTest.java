@@ -106,7 +106,7 @@ class ApplyGuardTest {
         Document budget =
                 json(
                         "{'apiVersion': 'policy/v1', 'kind': 'PodDisruptionBudget', 'metadata':"
-                            + " {'name': 'web'}, 'spec': {'minAvailable': '50%'}}");
+                                + " {'name': 'web'}, 'spec': {'minAvailable': '50%'}}");
         Document live =
                 budget.edit(root -> {
                     root.putObject("spec").put("maxUnavailable", 0);

@@ -104,8 +104,8 @@ class ExportConditionsTest {
                         "Valid=True Valid: there is a Service to export; its imports cannot have"
                                 + " label portolan.dev/derived=import, label tier=not a value",
                         "Conflict=True LabelsConflict: the exported labels are example.org/tier=tin"
-                            + " in dublin but example.org/tier=gold in the older export of lon,"
-                            + " which is served");
+                                + " in dublin but example.org/tier=gold in the older export of lon,"
+                                + " which is served");
     }
 
     @Test

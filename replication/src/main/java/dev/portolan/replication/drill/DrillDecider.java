@@ -120,7 +120,7 @@ public final class DrillDecider {
                                 .failed(
                                         "NotIsolated",
                                         "the pods use hostNetwork, to which no NetworkPolicy"
-                                            + " applies",
+                                                + " applies",
                                         now))
                 : Optional.empty();
     }

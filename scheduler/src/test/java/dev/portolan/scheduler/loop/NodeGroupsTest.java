@@ -83,7 +83,7 @@ final class NodeGroupsTest {
         assertThat(status().verdicts().getLast().reason())
                 .startsWith(
                         "gets 5 of 11 replicas, 3 of them on nodes that its autoscaler has to add;"
-                            + " has room for 10 replicas");
+                                + " has room for 10 replicas");
     }
 
     @Test

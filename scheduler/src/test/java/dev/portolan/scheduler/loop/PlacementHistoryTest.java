@@ -32,7 +32,7 @@ final class PlacementHistoryTest {
         assertLastMove(
                 "db-statefulset",
                 "1 replica leaves fra, because fra is not ready, and the protected volumes are"
-                    + " writable only on lon; now 1 replica on lon");
+                        + " writable only on lon; now 1 replica on lon");
     }
 
     @Test

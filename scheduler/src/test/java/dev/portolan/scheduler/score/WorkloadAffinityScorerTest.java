@@ -39,14 +39,14 @@ final class WorkloadAffinityScorerTest {
                         aPolicy("p").withPreferredAntiAffinity(50, "batch", "region"),
                         new double[] {0, 100, 0},
                         "no workload with app=batch runs in the same region as fra (anti-affinity"
-                            + " of weight 50)"),
+                                + " of weight 50)"),
                 Arguments.of(
                         aPolicy("p")
                                 .withPreferredAffinity(30, "batch", "cluster")
                                 .withPreferredAntiAffinity(10, "cache", "cluster"),
                         new double[] {25, 0, 100},
                         "no workload with app=batch runs on fra (affinity of weight 30);"
-                            + " deployment/cache runs on fra (anti-affinity of weight 10)"),
+                                + " deployment/cache runs on fra (anti-affinity of weight 10)"),
                 Arguments.of(
                         aPolicy("p").withPreferredAffinity(80, "nobody", "cluster"),
                         new double[] {0, 0, 0},

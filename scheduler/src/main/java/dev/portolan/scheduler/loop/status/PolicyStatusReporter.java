@@ -132,7 +132,7 @@ public final class PolicyStatusReporter {
         String message =
                 selectedCount == 0
                         ? "no object matches, or other policies take precedence for all matching"
-                              + " objects"
+                                + " objects"
                         : "applies to " + MessageText.count(selectedCount, "object");
         List<ClusterName> unknown =
                 policy.spec().namedClusters().stream()
