@@ -173,12 +173,21 @@ final class OutageStory {
                         + elapsedSince(poweredOffAt)
                         + ": "
                         + federation.readiness().describe());
-        after.ifPresent(primary -> compareJournals(before, primary));
+        if (after.isPresent()) {
+            compareJournals(before, after.get());
+        }
         return after;
     }
 
     /** Checks that the new primary started from an exact prefix of the old primary's journal. */
-    private void compareJournals(Primary before, Primary after) {
+    private void compareJournals(Primary before, Primary after) throws InterruptedException {
+        // The pod can be ready before its first write.
+        boolean hasWritten =
+                POLLER.until(
+                        reactionTimeout,
+                        () ->
+                                world.journal(after.member()).lines().stream()
+                                        .anyMatch(line -> line.epoch().equals(after.epoch())));
         JournalCheck oldJournal = world.journal(before.member());
         JournalCheck currentJournal = world.journal(after.member());
         JournalCheck replicated =
@@ -198,7 +207,8 @@ final class OutageStory {
                         + " were written after the last complete snapshot");
         narrator.printStep("        " + federation.latestDatabaseEvent("Failover"));
         checks.check(
-                currentJournal.lastSequence() > replicated.lastSequence()
+                hasWritten
+                        && currentJournal.lastSequence() > replicated.lastSequence()
                         && currentJournal.isValid(),
                 after.member()
                         + " continues the journal without a gap, in epoch "
