@@ -87,22 +87,22 @@ final class InitialGrantDecider {
                     timers,
                     "waiting for " + primary.get() + ", which runs the workload, to become ready");
         }
-        String reason =
-                GrantCause.FIRST.formatReason(primary.get() + ", where the workload was placed");
+        return grant(group, primary.get(), timers);
+    }
+
+    private static GroupDecision grant(GroupView group, ClusterName primary, WaitTimers timers) {
+        String reason = GrantCause.FIRST.formatReason(primary + ", where the workload was placed");
         return waiting(timers, reason)
                 .prependEffects(
                         new ReplicationEffect.RaiseEpoch(
                                 group.name(),
                                 group.released().map(Grant::epoch).orElse(Epoch.NONE),
-                                primary.get(),
+                                primary,
                                 Generation.NONE,
                                 reason),
                         RecordEvent.normal(
                                 "PrimaryChosen",
-                                "the primary of group "
-                                        + group.name().group()
-                                        + " is "
-                                        + primary.get()));
+                                "the primary of group " + group.name().group() + " is " + primary));
     }
 
     private static Optional<String> runsInSeveralMembers(Placement placement) {
