@@ -1,9 +1,11 @@
 package dev.portolan.model.access;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
 
 import java.util.List;
 import java.util.Set;
@@ -70,6 +72,21 @@ public record PlacePermission(boolean everywhere, Set<String> clusters, String d
     public static boolean isGrantedBy(RbacRule rule) {
         return rule.allowsSomeName(
                 AccessRequest.Resource.of(VERB, ResourceType.MEMBER_CLUSTERS, Namespace.NONE));
+    }
+
+    /**
+     * Returns true if an object is a role or a binding that may grant the verb. A change alters a
+     * permission only if this holds for its old or its new version.
+     */
+    public static boolean mayDependOn(RuleResolver rules, StoredObject version) {
+        try {
+            return version.key().type().group().equals(RuleResolver.RBAC_GROUP)
+                    && rules.rulesOf(version).stream()
+                            .anyMatch(rule ->
+                                    isGrantedBy(rule) || rule.allowsSomeName(IN_SYSTEM_NAMESPACES));
+        } catch (DocumentException malformed) {
+            return true; // It also voids the roles that aggregate it.
+        }
     }
 
     public boolean allowsNoCluster() {

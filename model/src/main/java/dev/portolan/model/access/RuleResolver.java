@@ -5,6 +5,7 @@ import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -105,6 +106,20 @@ public final class RuleResolver {
      */
     public Optional<List<RbacRule>> rulesOf(ResourceKey role) {
         return role(role).map(this::aggregatedRules);
+    }
+
+    /**
+     * Returns the rules of one version of a role or a binding, which need not be the stored one.
+     *
+     * @throws DocumentException if it or a role that it refers to is malformed
+     */
+    List<RbacRule> rulesOf(StoredObject version) {
+        ResourceKey key = version.key();
+        return key.type().equals(ResourceType.ROLE_BINDINGS)
+                        || key.type().equals(ResourceType.CLUSTER_ROLE_BINDINGS)
+                ? rulesOf(RbacBinding.read(version.content()).roleRef().key(key.namespace()))
+                        .orElse(List.of())
+                : aggregatedRules(RbacRole.read(version.content()));
     }
 
     /**

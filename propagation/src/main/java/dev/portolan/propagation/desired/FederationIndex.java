@@ -105,7 +105,10 @@ public final class FederationIndex {
         changed.forEach(key -> outdated.objects().addAll(governedBy(key, before)));
         boolean storageChanged = updateMembers(changed);
         placements.update(
-                Sets.union(changed, Sets.union(updateKinds(changed), permissions.update(changed))),
+                Sets.union(
+                        changed,
+                        Sets.union(
+                                updateKinds(changed), permissions.update(changed, before::find))),
                 objects,
                 deleted,
                 this::definitionsOf,

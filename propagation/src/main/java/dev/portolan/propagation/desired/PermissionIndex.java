@@ -1,5 +1,10 @@
 package dev.portolan.propagation.desired;
 
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Table;
+
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.access.RuleResolver;
@@ -11,15 +16,14 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.propagation.apply.PlacedWorkload;
 
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Follows the members on which each policy's author has the verb {@code place}. Not thread-safe.
@@ -27,7 +31,8 @@ import java.util.stream.Collectors;
 final class PermissionIndex {
     private final Function<ResourceKey, Optional<StoredObject>> objects;
     private final RuleResolver rules;
-    private final Map<ResourceKey, Map<Namespace, PlacePermission>> byPolicy = new HashMap<>();
+    private final Table<Namespace, ResourceKey, PlacePermission> known = HashBasedTable.create();
+    private final SetMultimap<ResourceKey, Namespace> namespacesByPolicy = HashMultimap.create();
 
     PermissionIndex(
             Function<ResourceKey, Optional<StoredObject>> objects,
@@ -40,26 +45,32 @@ final class PermissionIndex {
     }
 
     /** Returns the policies whose permissions the changed roles and bindings have altered. */
-    Set<ResourceKey> update(Set<ResourceKey> changed) {
-        changed.forEach(byPolicy::remove);
+    Set<ResourceKey> update(
+            Set<ResourceKey> changed, Function<ResourceKey, Optional<StoredObject>> before) {
+        changed.forEach(this::forget);
         Set<Namespace> scopes =
                 changed.stream()
                         .filter(key -> key.type().group().equals(RuleResolver.RBAC_GROUP))
-                        .map(ResourceKey::namespace)
+                        .flatMap(key -> Stream.of(before.apply(key), objects.apply(key)))
+                        .flatMap(Optional::stream)
+                        .filter(version -> PlacePermission.mayDependOn(rules, version))
+                        .map(version -> version.key().namespace())
                         .collect(Collectors.toSet());
-        if (scopes.isEmpty()) {
-            return Set.of();
-        }
         Set<ResourceKey> altered = new HashSet<>();
-        byPolicy.forEach((policy, known) ->
-                known.forEach((namespace, permission) -> {
-                    if ((scopes.contains(Namespace.NONE) || scopes.contains(namespace))
-                            && !permission.equals(resolve(policy, namespace))) {
-                        altered.add(policy);
-                    }
-                }));
-        altered.forEach(byPolicy::remove);
+        for (Namespace namespace : scopes.contains(Namespace.NONE) ? known.rowKeySet() : scopes) {
+            known.row(namespace)
+                    .forEach((policy, permission) -> {
+                        if (!permission.equals(resolve(policy, namespace))) {
+                            altered.add(policy);
+                        }
+                    });
+        }
+        altered.forEach(this::forget);
         return altered;
+    }
+
+    private void forget(ResourceKey policy) {
+        namespacesByPolicy.removeAll(policy).forEach(namespace -> known.remove(namespace, policy));
     }
 
     /** Returns the members of a Placement that its policy may no longer use. */
@@ -73,16 +84,18 @@ final class PermissionIndex {
                 placed.placement()
                         .policyKey()
                         .filter(policy -> objects.apply(policy).isPresent())
-                        .map(policy ->
-                                byPolicy.computeIfAbsent(policy, _ -> new HashMap<>())
-                                        .computeIfAbsent(
-                                                namespace, _ -> resolve(policy, namespace)))
+                        .map(policy -> permissionOf(policy, namespace))
                         .orElse(PlacePermission.EVERYWHERE);
         return permission.everywhere()
                 ? Set.of()
                 : placed.members().stream()
                         .filter(member -> !permission.allows(member))
                         .collect(Collectors.toUnmodifiableSet());
+    }
+
+    private PlacePermission permissionOf(ResourceKey policy, Namespace namespace) {
+        namespacesByPolicy.put(policy, namespace);
+        return known.row(namespace).computeIfAbsent(policy, _ -> resolve(policy, namespace));
     }
 
     private PlacePermission resolve(ResourceKey policy, Namespace namespace) {

@@ -7,11 +7,13 @@ import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.workload.WorkloadRef;
 
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Caches the RBAC result that limits a policy: the member clusters on which its author has the
@@ -83,15 +85,17 @@ public final class PlacePermissionCache {
                 .computeIfAbsent(author, _ -> PlacePermission.of(rules, author, namespace));
     }
 
-    /** Evicts the entries that a changed object can affect, and returns their namespaces. */
-    public Set<Namespace> invalidate(ResourceKey changed) {
-        if (!changed.type().group().equals(RuleResolver.RBAC_GROUP)) {
+    /** Evicts the entries that a change can affect, and returns their namespaces. */
+    public Set<Namespace> invalidate(WatchEvent event) {
+        Namespace scope = event.object().key().namespace();
+        if ((scope.isNone() ? cached.isEmpty() : !cached.containsKey(scope))
+                || Stream.concat(event.previous().stream(), Stream.of(event.object()))
+                        .noneMatch(version -> PlacePermission.mayDependOn(rules, version))) {
             return Set.of();
         }
-        if (!changed.namespace().isNone()) {
-            return cached.remove(changed.namespace()) == null
-                    ? Set.of()
-                    : Set.of(changed.namespace());
+        if (!scope.isNone()) {
+            cached.remove(scope);
+            return Set.of(scope);
         }
         Set<Namespace> evicted = Set.copyOf(cached.keySet());
         cached.clear();

@@ -114,7 +114,7 @@ public final class WorkQueue {
      */
     public WatchEventClassifier.Scope onEvent(WatchEvent event) {
         ResourceKey key = event.object().key();
-        addNamespaces(cache.permissions().invalidate(key));
+        cache.permissions().invalidate(event).forEach(this::addNamespace);
         WatchEventClassifier.Scope scope = classifier.classify(event, cache);
 
         switch (scope) {
@@ -237,15 +237,13 @@ public final class WorkQueue {
                                         .anyMatch(toleration -> toleration.tolerates(taint)));
     }
 
-    /**
-     * Queues the objects in the given namespaces, and all cluster-scoped objects, which include the
-     * Namespaces themselves.
-     */
-    private void addNamespaces(Set<Namespace> namespaces) {
-        if (!namespaces.isEmpty()) {
-            workloads.placementKeys().stream()
-                    .filter(key -> key.namespace().isNone() || namespaces.contains(key.namespace()))
-                    .forEach(queue::add);
+    /** Queues the objects in a namespace, and the Namespace itself. */
+    private void addNamespace(Namespace namespace) {
+        queue.addAll(workloads.placementKeysIn(namespace));
+        if (!namespace.isNone()) {
+            queue.add(
+                    Placement.key(
+                            new WorkloadRef("v1", "Namespace", Namespace.NONE, namespace.name())));
         }
     }
 

@@ -1,16 +1,19 @@
 package dev.portolan.scheduler.loop.queue;
 
+import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
 import static dev.portolan.scheduler.loop.SchedulingManifests.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.model.workload.WorkloadRef;
 import dev.portolan.scheduler.loop.cache.ChangeTracker;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
 import dev.portolan.scheduler.loop.cache.InFlightPlacements;
@@ -20,11 +23,15 @@ import dev.portolan.scheduler.loop.view.SchedulingView;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
-/** Tests that scans on a namespace's behalf count against its turn in the queue. */
+/**
+ * Tests that a change queues only what it affects, and that scans on a namespace's behalf count
+ * against its turn in the queue.
+ */
 final class WorkQueueCostTest {
     private static final int ADDED = 100;
 
@@ -69,6 +76,52 @@ final class WorkQueueCostTest {
     void aServicePaysForTheSearchForDependents() {
         assertThat(batchAfter(ResourceType.SERVICES, i -> service("s" + i)))
                 .hasSizeBetween(1, ADDED / 2);
+    }
+
+    @Test
+    void onlyARoleWithTheVerbPlaceQueuesItsUsers() {
+        var policy = aPolicy("all");
+        put(
+                ResourceType.PLACEMENT_POLICIES,
+                policy.document()
+                        .edit(root -> root.withObject("/status/author").put("user", "ann")));
+        var web = new WorkloadRef("apps/v1", "Deployment", new Namespace("shop"), "old0");
+        var _ = cache.permissions().permissionFor(policy.build(), web);
+
+        assertThat(queuedBy(ResourceType.CLUSTER_ROLES, role("get")))
+                .containsExactly("r-clusterrole");
+        assertThat(queuedBy(ResourceType.CLUSTER_ROLES, role("place")))
+                .contains("old0-deployment", "shop-namespace");
+
+        var _ = cache.permissions().permissionFor(policy.build(), web);
+        assertThat(queuedBy(ResourceType.CLUSTER_ROLES, role("get"))).contains("old0-deployment");
+    }
+
+    private static Document role(String verb) {
+        return Document.parse(
+                """
+                {"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "ClusterRole", "metadata": {"name": "r"},
+                 "rules": [{"apiGroups": ["portolan.dev"], "resources": ["memberclusters"], "verbs": ["%s"]}]}
+                """
+                        .formatted(verb));
+    }
+
+    /** Creates or replaces an object, and returns the names of all placements that this queues. */
+    private List<String> queuedBy(ResourceType type, Document manifest) {
+        Optional<StoredObject> before =
+                cache.get(new ResourceKey(type, manifest.namespace(), manifest.name()));
+        StoredObject object = put(type, manifest);
+        queue.onEvent(
+                new WatchEvent(
+                        before.isEmpty() ? WatchEvent.Type.ADDED : WatchEvent.Type.MODIFIED,
+                        object.revision(),
+                        object,
+                        before));
+        List<String> names = new ArrayList<>();
+        while (queue.hasReady()) {
+            queue.poll(ADDED).forEach(key -> names.add(key.name()));
+        }
+        return names;
     }
 
     private List<ResourceKey> batchAfter(ResourceType type, IntFunction<Document> manifest) {
