@@ -53,6 +53,8 @@ public final class WatchEventClassifier {
         CLUSTER_JOINED,
         /** All placements whose policy reschedules when a cluster's properties change. */
         CLUSTER_CHANGED,
+        /** The placements that the changed ClusterOverridePolicy selected or selects. */
+        OVERRIDDEN,
         /** All placements in the namespace of the changed policy. */
         NAMESPACE,
         EVERYTHING
@@ -80,11 +82,14 @@ public final class WatchEventClassifier {
         }
         if (ClusterCache.isPolicy(type) || OverridePolicy.isType(type)) {
 
-            Scope scope =
-                    event.object().key().namespace().isNone() ? Scope.EVERYTHING : Scope.NAMESPACE;
-            return differs(event, "spec") || differs(event, "status", PolicyAuthor.FIELD)
-                    ? scope
-                    : Scope.NOTHING;
+            if (!differs(event, "spec") && !differs(event, "status", PolicyAuthor.FIELD)) {
+                return Scope.NOTHING;
+            }
+            // A tenant's selectors are evaluated only at its turn in the fair queue.
+            if (!event.object().key().namespace().isNone()) {
+                return Scope.NAMESPACE;
+            }
+            return OverridePolicy.isType(type) ? Scope.OVERRIDDEN : Scope.EVERYTHING;
         }
         if (type.equals(ResourceType.PLACEMENT_QUOTAS)) {
             return differs(event, "spec") ? Scope.QUOTA : Scope.NOTHING;

@@ -6,6 +6,7 @@ import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.Plan;
+import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -159,10 +160,23 @@ public final class WorkQueue {
                             .forEach(queue::add);
                 }
             }
+            case OVERRIDDEN ->
+                    Stream.concat(event.previous().stream(), Stream.of(event.object()))
+                            .flatMap(version -> OverridePolicy.tryRead(version.content()).stream())
+                            .forEach(this::addSelectedBy);
             case NAMESPACE -> queue.addAll(workloads.placementKeysIn(key.namespace()));
             case EVERYTHING -> addEverything();
         }
         return scope;
+    }
+
+    private void addSelectedBy(OverridePolicy policy) {
+        for (ResourceKey key : workloads.placementKeys()) {
+            workloads
+                    .template(key)
+                    .filter(template -> policy.selects(template.content()))
+                    .ifPresent(_ -> queue.add(key));
+        }
     }
 
     private boolean mayLackCapacity(ResourceKey key) {

@@ -1,7 +1,9 @@
 package dev.portolan.scheduler.loop.queue;
 
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
+import static dev.portolan.scheduler.loop.SchedulingManifests.cpuOverride;
 import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
+import static dev.portolan.scheduler.loop.SchedulingManifests.overridePolicy;
 import static dev.portolan.scheduler.loop.SchedulingManifests.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -95,6 +97,24 @@ final class WorkQueueCostTest {
 
         var _ = cache.permissions().permissionFor(policy.build(), web);
         assertThat(queuedBy(ResourceType.CLUSTER_ROLES, role("get"))).contains("old0-deployment");
+    }
+
+    @Test
+    void aClusterOverridePolicyQueuesWhatItSelectedOrSelects() {
+        ResourceType type = ResourceType.CLUSTER_OVERRIDE_POLICIES;
+
+        assertThat(queuedBy(type, clusterOverrideOf("old1"))).containsExactly("old1-deployment");
+        assertThat(queuedBy(type, clusterOverrideOf("old2")))
+                .containsExactly("old1-deployment", "old2-deployment");
+    }
+
+    private static Document clusterOverrideOf(String name) {
+        return overridePolicy(cpuOverride("lon", "2"))
+                .edit(root -> {
+                    root.put("kind", "ClusterOverridePolicy");
+                    root.withObject("/metadata").remove("namespace");
+                    root.withObject("/spec/resourceSelectors/0").put("name", name);
+                });
     }
 
     private static Document role(String verb) {
