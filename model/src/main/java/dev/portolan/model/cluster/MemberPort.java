@@ -55,7 +55,7 @@ public interface MemberPort {
      * Returns a member's objects as a watch last saw them, without a request. They may be out of
      * date, so they tell whether to act, and an act needs a read. Empty if no watch is in sync.
      *
-     * @param type one of {@link #WATCHED_TYPES}
+     * @param type one of {@link #WATCHED_TYPES}; of any other, only some fields are cached
      */
     Optional<Map<ResourceKey, Document>> cached(ClusterName member, ResourceType type);
 

@@ -5,9 +5,9 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.LabelSelector;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
@@ -16,7 +16,6 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -32,6 +31,7 @@ import java.util.function.Supplier;
  */
 public record ManifestApplier(
         Function<ClusterName, MemberConnection> connections,
+        MemberPort members,
         FederationUid federation,
         Supplier<Optional<Term>> term,
         MemberWriteObserver observer,
@@ -64,7 +64,7 @@ public record ManifestApplier(
     private ApplyStateMachine.Result send(CopyPlan.Apply apply, ApplyContext context) {
         MemberConnection connection = connections.apply(context.member());
         if (apply.key().type().equals(ResourceType.PODS) && apply.cached().isEmpty()) {
-            requireNoAdopter(apply.body(), connection);
+            PodAdoptionRule.requireNoAdopter(apply.body(), context.member(), members);
         }
         var guard = new ApplyGuard(apply, context.adoption());
         Document live = connection.apply(apply.body(), apply.cached(), requireTerm(), guard);
@@ -78,24 +78,6 @@ public record ManifestApplier(
             onRoutineApply.accept(context.member());
         }
         return new ApplyStateMachine.Applied(apply, live);
-    }
-
-    /**
-     * A ReplicaSet adopts the Pods that it selects and deletes its surplus, so such a Pod would
-     * start again and again.
-     */
-    private static void requireNoAdopter(Document pod, MemberConnection connection) {
-        for (Document replicaSet :
-                connection.list(ResourceType.REPLICA_SETS, pod.namespace(), Map.of())) {
-            if (replicaSet.read(LabelSelector.class, "spec", "selector").matches(pod.labels())) {
-                throw MemberException.refused(
-                        connection.member(),
-                        "ReplicaSet "
-                                + replicaSet.name()
-                                + " selects this Pod, and would adopt and delete it; change the"
-                                + " Pod's labels");
-            }
-        }
     }
 
     private ApplyStateMachine.Result patch(CopyPlan.Apply patch, ClusterName member) {

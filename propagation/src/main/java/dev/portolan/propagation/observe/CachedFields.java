@@ -15,6 +15,7 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.PodRequest;
 import dev.portolan.model.workload.RolloutHistory;
 import dev.portolan.propagation.apply.DesiredObject;
+import dev.portolan.propagation.apply.PodAdoptionRule;
 
 import java.util.Optional;
 import java.util.Set;
@@ -148,6 +149,7 @@ final class CachedFields {
         copyFields(object.at("status"), root.putObject("status"), "phase");
         UsedObjectIndex.retain(type, object, root);
         OrphanedPods.retain(type, object, root);
+        PodAdoptionRule.retain(type, object, root);
         return Document.wrap(root);
     }
 

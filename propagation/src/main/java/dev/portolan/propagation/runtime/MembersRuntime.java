@@ -166,6 +166,7 @@ public final class MembersRuntime implements AutoCloseable {
                                         contextOf(term),
                                         new ManifestApplier(
                                                 sessions::verifiedConnection,
+                                                sessions,
                                                 federation,
                                                 () -> leadership.leaderTerm().filter(term::equals),
                                                 writes,
