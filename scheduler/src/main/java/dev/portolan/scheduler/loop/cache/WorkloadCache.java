@@ -1,8 +1,9 @@
 package dev.portolan.scheduler.loop.cache;
 
-import com.google.common.collect.Iterables;
+import com.google.common.collect.BoundType;
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.SetMultimap;
+import com.google.common.collect.TreeMultiset;
 
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
@@ -48,19 +49,12 @@ public final class WorkloadCache {
     private final PluginResponseCache pluginResponses = new PluginResponseCache();
     private final ModelInterner interner = new ModelInterner();
 
-    /** The workloads that have pods, by priority, and in each with the largest pods first. */
-    private final TreeMap<Integer, Set<SizedWorkload>> byPriority = new TreeMap<>();
+    /** The priorities of the workloads that have pods. */
+    private final TreeMultiset<Integer> priorities = TreeMultiset.create();
 
     /** By placement key, the templates that an older one of another API group keeps from it. */
     private final SetMultimap<ResourceKey, ResourceKey> namesakes =
             MultimapBuilder.hashKeys().treeSetValues().build();
-
-    private record SizedWorkload(long millicores, ResourceKey placement) {
-        static final Comparator<SizedWorkload> LARGEST_FIRST =
-                Comparator.comparingLong(SizedWorkload::millicores)
-                        .reversed()
-                        .thenComparing(SizedWorkload::placement);
-    }
 
     private final SetMultimap<GangScheduling.GangKey, ResourceKey> gangMembers =
             MultimapBuilder.hashKeys().treeSetValues().build();
@@ -82,7 +76,7 @@ public final class WorkloadCache {
         templateKeys.clear();
         parsed.clear();
         patched.clear();
-        byPriority.clear();
+        priorities.clear();
         namesakes.clear();
         gangMembers.clear();
         changes.invalidateAll();
@@ -305,32 +299,21 @@ public final class WorkloadCache {
     private void index(ResourceKey placement, Workload workload) {
         GangScheduling.keyOf(workload).ifPresent(gang -> gangMembers.put(gang, placement));
         if (workload.request().pods() > 0) {
-            byPriority
-                    .computeIfAbsent(
-                            workload.priority().value(),
-                            _ -> new TreeSet<>(SizedWorkload.LARGEST_FIRST))
-                    .add(new SizedWorkload(workload.request().cpu().value(), placement));
+            priorities.add(workload.priority().value());
         }
     }
 
     private void unindex(ResourceKey placement, @Nullable Workload workload) {
         if (workload != null) {
             GangScheduling.keyOf(workload).ifPresent(gang -> gangMembers.remove(gang, placement));
-            var entry = new SizedWorkload(workload.request().cpu().value(), placement);
-            byPriority.computeIfPresent(
-                    workload.priority().value(),
-                    (_, peers) -> peers.remove(entry) && peers.isEmpty() ? null : peers);
+            if (workload.request().pods() > 0) {
+                priorities.remove(workload.priority().value());
+            }
         }
     }
 
     /** Returns the number of workloads that have pods of a lower priority. */
     public int countBelow(int priority) {
-        return byPriority.headMap(priority).values().stream().mapToInt(Set::size).sum();
-    }
-
-    /** Returns a lazy view of their placements, by lowest priority and then largest pods. */
-    public Iterable<ResourceKey> below(int priority) {
-        return Iterables.transform(
-                Iterables.concat(byPriority.headMap(priority).values()), SizedWorkload::placement);
+        return priorities.headMultiset(priority, BoundType.OPEN).size();
     }
 }

@@ -234,11 +234,9 @@ public final class PreemptionPlanner {
 
         List<Victim> candidates = new ArrayList<>();
         List<Victim> overBudget = new ArrayList<>();
-        for (ResourceKey key : workloads.below(preemptorPriority)) {
+        for (ResourceKey key : view.placementsBelow(preemptorPriority, excluded)) {
             Placement placement = cache.placement(key).orElse(null);
-            if (placement == null
-                    || inFlight.contains(key)
-                    || excluded.containsAll(placement.members())) {
+            if (placement == null || inFlight.contains(key)) {
                 continue;
             }
             int remaining = MAX_CANDIDATES - candidates.size();

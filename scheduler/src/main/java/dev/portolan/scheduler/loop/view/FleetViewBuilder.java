@@ -1,7 +1,10 @@
 package dev.portolan.scheduler.loop.view;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Streams;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -57,6 +60,26 @@ final class FleetViewBuilder {
 
     /** The placements that hold more than their latest decision reserves. */
     private final Map<ResourceKey, TrackedPlacement> shrinking = new HashMap<>();
+
+    /** The placements that have pods, by cluster. */
+    private final SetMultimap<ClusterName, RankedPlacement> ranked =
+            MultimapBuilder.hashKeys().treeSetValues(RankedPlacement.EVICTION_ORDER).build();
+
+    private record RankedPlacement(int priority, long millicores, ResourceKey key) {
+        static final Comparator<RankedPlacement> EVICTION_ORDER =
+                Comparator.comparingInt(RankedPlacement::priority)
+                        .thenComparingLong(entry -> -entry.millicores())
+                        .thenComparing(RankedPlacement::key);
+
+        static Optional<RankedPlacement> of(ResourceKey key, Optional<Workload> workload) {
+            return workload.filter(parsed -> parsed.request().pods() > 0)
+                    .map(parsed ->
+                            new RankedPlacement(
+                                    parsed.priority().value(),
+                                    parsed.request().cpu().value(),
+                                    key));
+        }
+    }
 
     /** The resources that placements hold on one cluster, which need not be a current member. */
     private static final class ClusterTotals {
@@ -137,6 +160,8 @@ final class FleetViewBuilder {
         addToTotals(placement, 1);
         addReleasingToTotals(releasing, 1);
         affinityIndex.put(placement);
+        RankedPlacement.of(key, workload)
+                .ifPresent(entry -> placement.members().forEach(name -> ranked.put(name, entry)));
         workload.ifPresent(parsed -> {
             parsed.serves().forEach(ref -> backendsByService.put(ref, key));
             parsed.calls().forEach(ref -> callersByService.put(ref, key));
@@ -153,6 +178,9 @@ final class FleetViewBuilder {
         addToTotals(removed.placement(), -1);
         addReleasingToTotals(removed.releasing(), -1);
         affinityIndex.remove(removed.placement());
+        RankedPlacement.of(key, removed.workload())
+                .ifPresent(entry ->
+                        removed.placement().members().forEach(name -> ranked.remove(name, entry)));
         removed.workload()
                 .ifPresent(parsed -> {
                     parsed.serves().forEach(ref -> backendsByService.remove(ref, key));
@@ -199,6 +227,15 @@ final class FleetViewBuilder {
                 .filter(service -> service.namespace().equals(workload.ref().namespace()))
                 .forEach(service -> peers.addAll(backendsByService.get(service)));
         return peers;
+    }
+
+    Stream<ResourceKey> placementsBelow(int priority, Set<ClusterName> excluded) {
+        var eligible = Maps.filterKeys(ranked.asMap(), cluster -> !excluded.contains(cluster));
+        return Streams.stream(
+                        Iterables.mergeSorted(eligible.values(), RankedPlacement.EVICTION_ORDER))
+                .takeWhile(entry -> entry.priority() < priority)
+                .map(RankedPlacement::key)
+                .distinct();
     }
 
     /** Returns the view with all services, for rebalancing. */

@@ -181,6 +181,15 @@ public final class SchedulingView {
         return fleet.terminating(filter);
     }
 
+    /**
+     * Returns the placements with pods of a lower priority outside the excluded clusters, by lowest
+     * priority and then largest pods. The result is lazy, and valid until the next change.
+     */
+    public Iterable<ResourceKey> placementsBelow(int priority, Set<ClusterName> excluded) {
+        refresh();
+        return () -> fleet.placementsBelow(priority, excluded).iterator();
+    }
+
     /** Returns the placements that may want to follow a workload that moves. */
     public Set<ResourceKey> servicePeersOf(Workload workload) {
         refresh();

@@ -43,6 +43,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Applies random changes and checks that an incrementally updated view gives the scheduler the same
@@ -112,6 +113,43 @@ final class SchedulingViewTest {
         store(ResourceType.PLACEMENT_QUOTAS, SHOP, quota(new Random(1)));
 
         assertThat(incremental.affinityIndex()).isSameAs(index);
+    }
+
+    @Test
+    void aSearchForVictimsVisitsOnlyThePlacementsOnEligibleClusters() {
+        for (int i = 0; i < 50; i++) {
+            place("elsewhere" + i, "4", "ams");
+        }
+        place("small", "1", "fra", "lon");
+        place("large", "2", "ams", "lon");
+        place("moved", "3", "fra");
+        Set<ClusterName> excluded = Set.of(new ClusterName("ams"));
+
+        assertThat(incremental.placementsBelow(1, excluded))
+                .map(ResourceKey::name)
+                .containsExactly("moved-deployment", "large-deployment", "small-deployment");
+        assertThat(incremental.placementsBelow(0, excluded)).isEmpty();
+
+        place("moved", "3", "ams");
+        place("small", "5", "fra", "lon");
+        assertThat(incremental.placementsBelow(1, excluded))
+                .map(ResourceKey::name)
+                .containsExactly("small-deployment", "large-deployment");
+    }
+
+    private void place(String name, String cpu, String... clusters) {
+        StoredObject template = store(ResourceType.DEPLOYMENTS, SHOP, deployment(name, 1, cpu));
+        var _ = workloads.load(WorkloadCache.placementKeyOf(template), template);
+        List<ClusterReplicas> shares =
+                Stream.of(clusters)
+                        .map(cluster -> new ClusterReplicas(new ClusterName(cluster), 1))
+                        .toList();
+        store(
+                ResourceType.PLACEMENTS,
+                SHOP,
+                document(placement(name, new Random(1)))
+                        .edit(root ->
+                                root.withObject("/spec").set("clusters", Json.array(shares))));
     }
 
     private void applyRandomChange(Random random) {
