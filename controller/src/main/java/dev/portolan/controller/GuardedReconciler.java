@@ -21,6 +21,7 @@ import dev.portolan.model.resource.WriteOutcome;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 import java.util.List;
 import java.util.Set;
@@ -187,11 +188,16 @@ final class GuardedReconciler<K> {
         onError.run();
         if ((cause instanceof StoreException failure && !failure.isRefusal())
                 || cause instanceof MemberException) {
-            LOG.info(
-                    "event=reconcile-failed controller={} object=\"{}\" reason=\"{}\"",
-                    controller.name(),
-                    subject,
-                    cause.getMessage());
+            // The health check logs a member's outage once, instead of every key at every retry.
+            boolean isUnreachable =
+                    cause instanceof MemberException request
+                            && request.reason() == MemberException.Reason.UNREACHABLE;
+            LOG.atLevel(isUnreachable ? Level.DEBUG : Level.INFO)
+                    .log(
+                            "event=reconcile-failed controller={} object=\"{}\" reason=\"{}\"",
+                            controller.name(),
+                            subject,
+                            cause.getMessage());
         } else {
             fail(
                     key,

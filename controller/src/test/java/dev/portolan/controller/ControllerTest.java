@@ -6,7 +6,14 @@ import static dev.portolan.controller.ScriptedReconciler.key;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+
 import dev.portolan.control.store.InMemoryStore;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ReadConsistency;
@@ -18,6 +25,9 @@ import dev.portolan.model.resource.Write;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -144,6 +154,30 @@ class ControllerTest {
 
         assertThat(store.get(secret, ReadConsistency.LOCAL)).isPresent();
         assertThat(events).containsExactly("web SetAside");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UNREACHABLE, 0", "REFUSED, 5"})
+    void theRetriesOfAnUnreachableMemberAreNotLoggedAtInfo(
+            MemberException.Reason reason, int lines) {
+        store.write(creationOf(WEB));
+        start(
+                controller(_ -> {
+                    recordRun();
+                    throw new MemberException(new ClusterName("fra"), reason, "failed");
+                }));
+        var logger = (Logger) LoggerFactory.getLogger(GuardedReconciler.class);
+        var log = new ListAppender<ILoggingEvent>();
+        log.start();
+        logger.addAppender(log);
+        try {
+            driver.advance(Duration.ofSeconds(20));
+        } finally {
+            logger.detachAppender(log);
+        }
+
+        assertThat(runSeconds).hasSize(5);
+        assertThat(log.list).filteredOn(line -> line.getLevel().equals(Level.INFO)).hasSize(lines);
     }
 
     private void start(Controller<?> controller) {
