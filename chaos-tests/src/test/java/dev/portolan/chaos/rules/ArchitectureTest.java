@@ -30,6 +30,7 @@ import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URLConnection;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -151,6 +152,16 @@ class ArchitectureTest {
         assertThat(CLASSES.stream().filter(resideInAPackage(packagesOf(module))))
                 .as("classes of %s on the class path", module)
                 .isNotEmpty();
+    }
+
+    /** Vert.x, which fabric8 uses too, and {@code java.net.http} are enough. */
+    @Test
+    void noClassUsesAThirdHttpClient() {
+        noClasses()
+                .should()
+                .accessClassesThat()
+                .areAssignableTo(URLConnection.class)
+                .check(CLASSES);
     }
 
     @Test

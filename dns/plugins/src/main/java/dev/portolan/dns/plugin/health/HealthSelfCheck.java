@@ -1,8 +1,9 @@
 package dev.portolan.dns.plugin.health;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.portolan.dns.plugin.PeriodicPluginTask;
 import dev.portolan.dns.plugin.ServerContext.HttpEndpoint;
-import dev.portolan.model.net.HostPort;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -12,9 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.net.InetAddress;
-import java.net.URI;
+import java.net.InetSocketAddress;
+import java.net.ProtocolException;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.stream.IntStream;
 
@@ -33,15 +35,16 @@ final class HealthSelfCheck {
                     .mapToObj(i -> Duration.ofNanos(250_000L * (long) Math.pow(10, i)))
                     .toArray(Duration[]::new);
 
-    private final URI endpoint;
+    private final InetSocketAddress target;
+    private final String path;
     private final Timer duration;
     private final Counter failures;
 
     HealthSelfCheck(HttpEndpoint endpoint, MeterRegistry registry) {
         InetAddress address = endpoint.address().getAddress();
         InetAddress host = address.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : address;
-        var authority = new HostPort(host.getHostAddress(), endpoint.address().getPort());
-        this.endpoint = URI.create("http://" + authority + endpoint.path());
+        this.target = new InetSocketAddress(host, endpoint.address().getPort());
+        this.path = endpoint.path();
         this.duration =
                 Timer.builder("coredns_health_request_duration")
                         .description(
@@ -66,18 +69,19 @@ final class HealthSelfCheck {
         duration.record(Duration.ofNanos(System.nanoTime() - startNanos));
     }
 
-    /** Avoids {@code java.net.http}, which costs a small JVM about 16 MiB more resident memory. */
+    /** Uses a plain socket, because an HTTP client costs a small JVM up to 16 MiB of memory. */
     private boolean probe() {
-        try {
-            var connection = (HttpURLConnection) endpoint.toURL().openConnection();
-            connection.setConnectTimeout(TIMEOUT_MILLIS);
-            connection.setReadTimeout(TIMEOUT_MILLIS);
-            try (var body = connection.getInputStream()) {
-                body.readAllBytes();
-                return true;
+        try (var socket = new Socket()) {
+            socket.connect(target, TIMEOUT_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.getOutputStream().write(("GET " + path + " HTTP/1.0\r\n\r\n").getBytes(UTF_8));
+            var response = new String(socket.getInputStream().readAllBytes(), UTF_8);
+            if (!response.startsWith("HTTP/1.1 200 ")) {
+                throw new ProtocolException(response.lines().findFirst().orElse("no response"));
             }
+            return true;
         } catch (IOException e) {
-            log.warn("event=dns-health-check-failed url={} detail={}", endpoint, e.toString());
+            log.warn("event=dns-health-check-failed address={} detail={}", target, e.toString());
             return false;
         }
     }
