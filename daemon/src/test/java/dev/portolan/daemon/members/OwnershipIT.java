@@ -3,6 +3,8 @@ package dev.portolan.daemon.members;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.members.FederationUid;
@@ -17,6 +19,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
 import dev.portolan.propagation.apply.MemberWriteObserver;
@@ -34,6 +37,8 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Tests which objects and values Portolan keeps or deletes in a member. A template is an object
@@ -108,6 +113,40 @@ class OwnershipIT {
                                 == 0);
         delete(type);
         await().atMost(AWAIT_TIMEOUT).until(() -> fra.find(type, "shop", "web").isEmpty());
+    }
+
+    @Test
+    void onlyAScaleDownOfTheTemplateLetsTheMemberDeleteClaims() {
+        ResourceType type = ResourceType.STATEFUL_SETS;
+        place(
+                type,
+                "apps/v1",
+                "StatefulSet",
+                """
+                'spec': {'replicas': 4, 'persistentVolumeClaimRetentionPolicy': {'whenScaled': 'Delete'},
+                  'serviceName': 'web', 'selector': {'matchLabels': {'app': 'web'}},
+                  'volumeClaimTemplates': [{'metadata': {'name': 'data'}, 'spec': {
+                    'accessModes': ['ReadWriteOnce'], 'resources': {'requests': {'storage': '1Gi'}}}}],
+                  'template': {'metadata': {'labels': {'app': 'web'}},
+                    'spec': {'containers': [{'name': 'main', 'image': 'db'}]}}}
+                """);
+        assertThat(whenScaledAtShare(4)).isEqualTo("Delete");
+
+        assertThat(whenScaledAtShare(2)).isEqualTo("Retain");
+
+        edit(type, root -> root.withObject("/spec").put("replicas", 1));
+        assertThat(whenScaledAtShare(1)).isEqualTo("Delete");
+    }
+
+    private String whenScaledAtShare(int share) {
+        edit(
+                ResourceType.PLACEMENTS,
+                root -> root.withObject("/spec/clusters/0").put("replicas", share));
+        return await().atMost(AWAIT_TIMEOUT)
+                .until(
+                        () -> fra.find(ResourceType.STATEFUL_SETS, "shop", "web").orElseThrow(),
+                        copy -> copy.at("spec", "replicas").asInt() == share)
+                .text("spec", "persistentVolumeClaimRetentionPolicy", "whenScaled");
     }
 
     @Test
@@ -230,17 +269,27 @@ class OwnershipIT {
         await().atMost(AWAIT_TIMEOUT).until(() -> fra.find(type, "shop", "web").isPresent());
     }
 
+    private void edit(ResourceType type, Consumer<ObjectNode> change) {
+        write(
+                type,
+                stored ->
+                        Write.update(
+                                stored.key(), stored.content().edit(change), stored.revision()));
+    }
+
     private void delete(ResourceType type) {
+        write(type, stored -> Write.delete(stored.key(), stored.revision()));
+    }
+
+    private void write(ResourceType type, Function<StoredObject, Write> write) {
         var key = new ResourceKey(type, Namespace.of("shop"), "web");
         await().atMost(AWAIT_TIMEOUT)
                 .until(() ->
                         federation.write(
-                                        Write.delete(
-                                                key,
+                                        write.apply(
                                                 federation
                                                         .get(key, ReadConsistency.LOCAL)
-                                                        .orElseThrow()
-                                                        .revision()))
+                                                        .orElseThrow()))
                                 instanceof WriteOutcome.Written);
     }
 

@@ -22,10 +22,14 @@ import java.util.Set;
  *
  * @param adoption the objects that the MemberCluster allows adopting
  */
-record ApplyGuard(CopyPlan.Apply apply, AdoptionScope adoption)
+record ApplyGuard(CopyPlan.Apply apply, AdoptionScope adoption, WhenScaledRule whenScaled)
         implements MemberConnection.WriteGuard {
     private static final String ADOPTION_HINT =
             WorkloadAdoption.ANNOTATION + "=true to take it over";
+
+    ApplyGuard(CopyPlan.Apply apply, AdoptionScope adoption) {
+        this(apply, adoption, WhenScaledRule.RETAIN_ALL);
+    }
 
     @Override
     public Optional<String> reasonToRefuse(Document existing) {
@@ -84,14 +88,19 @@ record ApplyGuard(CopyPlan.Apply apply, AdoptionScope adoption)
      * Keeps the replica count of an autoscaler. Omitting the field would reset it to 1 while
      * Portolan is its only manager. A count of 0 is replaced, because it turns the autoscaler off.
      * If the member's share (the replicas that the scheduler assigns to it) grows above the count,
-     * it replaces the count once, so that moved replicas start here.
+     * it replaces the count once, so that moved replicas start here. The {@link WhenScaledRule}
+     * comes last, because it must see the final count, and no ignored field may undo it.
      */
     @Override
     public Document retainMemberFields(Document body, Document existing) {
-        return IgnoredFields.retain(
-                retainReplicasOrPodSpec(BudgetShare.retain(body, existing), existing),
-                existing,
-                apply.ignored());
+        Document manifest =
+                IgnoredFields.retain(
+                        retainReplicasOrPodSpec(BudgetShare.retain(body, existing), existing),
+                        existing,
+                        apply.ignored());
+        return apply.key().type().equals(ResourceType.STATEFUL_SETS)
+                ? whenScaled.applyTo(manifest, existing)
+                : manifest;
     }
 
     private Document retainReplicasOrPodSpec(Document body, Document existing) {

@@ -16,9 +16,9 @@ import dev.portolan.model.resource.ResourceType;
  */
 public final class ClaimRetention {
     static final String REASON = "is stopped and keeps its claims until the StatefulSet is deleted";
+    static final String POLICY_FIELD = "persistentVolumeClaimRetentionPolicy";
 
     private static final String STOPPED_ANNOTATION = "portolan.dev/stopped";
-    private static final String POLICY_FIELD = "persistentVolumeClaimRetentionPolicy";
 
     private ClaimRetention() {}
 

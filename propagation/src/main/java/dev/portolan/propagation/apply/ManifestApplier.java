@@ -66,7 +66,8 @@ public record ManifestApplier(
         if (apply.key().type().equals(ResourceType.PODS) && apply.cached().isEmpty()) {
             PodAdoptionRule.requireNoAdopter(apply.body(), context.member(), members);
         }
-        var guard = new ApplyGuard(apply, context.adoption());
+        var guard =
+                new ApplyGuard(apply, context.adoption(), WhenScaledRule.of(apply.key(), context));
         Document live = connection.apply(apply.body(), apply.cached(), requireTerm(), guard);
         LOG.atLevel(apply.isRoutine() ? Level.DEBUG : Level.INFO)
                 .log(

@@ -15,14 +15,9 @@ final class PreemptionUnits {
     private PreemptionUnits() {}
 
     /**
-     * Returns one unit per replica, or one per cluster for a Job or CronJob, which is not scaled. A
-     * StatefulSet that deletes claims on a scale-down has no units.
+     * Returns one unit per replica, or one per cluster for a Job or CronJob, which is not scaled.
      */
     static List<ClusterReplicas> of(Document template, List<ClusterReplicas> shares, int maxUnits) {
-        if (template.text("spec", "persistentVolumeClaimRetentionPolicy", "whenScaled")
-                .equals("Delete")) {
-            return List.of();
-        }
         boolean indivisible = WorkloadReader.ref(template).isBatch();
         List<ClusterReplicas> units = new ArrayList<>();
 

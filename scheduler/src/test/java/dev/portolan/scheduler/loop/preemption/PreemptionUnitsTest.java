@@ -12,7 +12,7 @@ import java.util.List;
 
 /**
  * Tests how a victim's replicas split into units, the smallest groups that preemption can evict. A
- * Job cannot be scaled down, and an eviction must not delete a StatefulSet's data.
+ * Job cannot be scaled down.
  */
 class PreemptionUnitsTest {
     @Test
@@ -21,14 +21,14 @@ class PreemptionUnitsTest {
     }
 
     @Test
-    void aStatefulSetIsPreemptedOnlyIfItsClaimsSurvive() {
+    void aRetentionPolicyDoesNotShieldAStatefulSet() {
         Document retaining = template("apps/v1", "StatefulSet");
         Document deleting =
                 retaining.edit(root ->
                         root.withObject("/spec/persistentVolumeClaimRetentionPolicy")
                                 .put("whenScaled", "Delete"));
         assertThat(sizes(retaining)).containsExactly(1, 1, 1);
-        assertThat(sizes(deleting)).isEmpty();
+        assertThat(sizes(deleting)).containsExactly(1, 1, 1);
     }
 
     @Test
