@@ -227,11 +227,17 @@ final class ApplyPlanner {
         }
     }
 
-    /** Fencing passes the {@link SuspensionRule}, so it must not carry new content. */
+    /**
+     * Fencing and the scale-downs of a copy that moves away pass the {@link SuspensionRule}, so
+     * they must not carry new content.
+     */
     private boolean changesRevokedCopy(DesiredObject desired) {
-        return desired.isProtected()
-                && context.controls().isRevoked(key, context.member())
-                && live.filter(copy -> !isMadeFrom(desired, copy)).isPresent();
+        PropagationControls controls = context.controls();
+        boolean isRevoked =
+                context.isPlacedHere(key)
+                        ? desired.isProtected() && controls.isRevoked(key, context.member())
+                        : desired.isWorkload() && controls.isForbidden(key, context.member());
+        return isRevoked && live.filter(copy -> !isMadeFrom(desired, copy)).isPresent();
     }
 
     private void keepLastCopy(DesiredObject desired, int replicas) {

@@ -11,7 +11,7 @@ import java.util.Optional;
 /**
  * Plans the writes that an {@link OverrideFailure} must not block: a scale-down, and the start,
  * stop and gate of a protected workload. They are rendered from the member's copy, so the pods keep
- * the last overrides that worked. A revoked member is fenced in the same way. Pure.
+ * the last overrides that worked. A revoked member is fenced and left in the same way. Pure.
  */
 final class LastCopyRule {
     private LastCopyRule() {}

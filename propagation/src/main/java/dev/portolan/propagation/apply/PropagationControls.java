@@ -1,5 +1,6 @@
 package dev.portolan.propagation.apply;
 
+import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.collection.PersistentSet;
@@ -39,7 +40,7 @@ public record PropagationControls(
      * One Placement's use of an object, as the placed object or as a dependency.
      *
      * @param workload the placed object
-     * @param revoked the members on which the author of the policy lacks the verb {@code place}
+     * @param permission the members on which the author of the policy has the verb {@code place}
      * @param suspendedBy the annotation or policy that suspends the placed object
      * @param keptFor the object whose template or policy asks to keep the used object's copies
      * @param annotatedSuspended whether the used object has the suspend annotation itself
@@ -47,7 +48,7 @@ public record PropagationControls(
     public record Use(
             ResourceKey workload,
             Set<ClusterName> members,
-            Set<ClusterName> revoked,
+            PlacePermission permission,
             Optional<String> suspendedBy,
             boolean annotatedSuspended,
             Optional<ResourceKey> keptFor,
@@ -65,7 +66,14 @@ public record PropagationControls(
     public boolean isRevoked(ResourceKey key, ClusterName member) {
         List<Use> here =
                 usesOf(key).stream().filter(use -> use.members().contains(member)).toList();
-        return !here.isEmpty() && here.stream().allMatch(use -> use.revoked().contains(member));
+        return !here.isEmpty() && here.stream().noneMatch(use -> use.permission().allows(member));
+    }
+
+    /** Returns true if a workload's own policy may not use a member, which it may have left. */
+    boolean isForbidden(ResourceKey workload, ClusterName member) {
+        return usesOf(workload).stream()
+                .anyMatch(
+                        use -> use.workload().equals(workload) && !use.permission().allows(member));
     }
 
     List<Use> usesOf(ResourceKey key) {

@@ -1,6 +1,6 @@
 package dev.portolan.propagation.apply;
 
-import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.DriftRule;
@@ -57,7 +57,7 @@ public record PropagationControlsReader(
             ResourceKey key,
             List<PlacedWorkload> users,
             Predicate<ResourceKey> isControlled,
-            Function<PlacedWorkload, Set<ClusterName>> revokedMembers) {
+            Function<PlacedWorkload, PlacePermission> permissions) {
         List<PlacedWorkload> propagating =
                 users.stream().filter(user -> user.propagates(key)).toList();
         boolean isAffected =
@@ -66,21 +66,21 @@ public record PropagationControlsReader(
                                 .anyMatch(user ->
                                         isControlled.test(user.workload())
                                                 || !isCurrent(user)
-                                                || !revokedMembers.apply(user).isEmpty()
+                                                || !permissions.apply(user).everywhere()
                                                 || deleted.containsKey(user.workload())
                                                 || !policySettings(user.placement())
                                                         .equals(ControlSettings.NONE));
         return isAffected
                 ? propagating.stream()
                         .sorted(Comparator.comparing(PlacedWorkload::workload))
-                        .map(user -> use(key, user, revokedMembers.apply(user)))
+                        .map(user -> use(key, user, permissions.apply(user)))
                         .toList()
                 : List.of();
     }
 
     /** Of a deleted Placement, template or policy, only the wish to keep the copies counts. */
     private PropagationControls.Use use(
-            ResourceKey key, PlacedWorkload user, Set<ClusterName> revoked) {
+            ResourceKey key, PlacedWorkload user, PlacePermission permission) {
         ControlSettings own = settings(key);
         ControlSettings template = settings(user.workload());
         ControlSettings policy = policySettings(user.placement());
@@ -97,7 +97,7 @@ public record PropagationControlsReader(
         return new PropagationControls.Use(
                 user.workload(),
                 Set.copyOf(user.members()),
-                revoked,
+                permission,
                 suspendedBy,
                 own.suspend(),
                 own.keeps()

@@ -294,10 +294,7 @@ public final class FederationIndex {
     private void updateUses(ResourceKey key, PropagationControlsReader reader) {
         var found =
                 reader.usesOf(
-                        key,
-                        placements.allUsersOf(key),
-                        controlled::contains,
-                        permissions::revokedMembers);
+                        key, placements.allUsersOf(key), controlled::contains, permissions::of);
         uses = found.isEmpty() ? uses.without(key) : uses.with(key, found);
     }
 

@@ -8,7 +8,6 @@ import com.google.common.collect.Table;
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.access.RuleResolver;
-import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -73,24 +72,18 @@ final class PermissionIndex {
         namespacesByPolicy.removeAll(policy).forEach(namespace -> known.remove(namespace, policy));
     }
 
-    /** Returns the members of a Placement that its policy may no longer use. */
-    Set<ClusterName> revokedMembers(PlacedWorkload placed) {
+    /** Returns the members that a Placement's policy may use. */
+    PlacePermission of(PlacedWorkload placed) {
         ResourceKey workload = placed.workload();
         Namespace namespace =
                 workload.type().equals(ResourceType.NAMESPACES)
                         ? Namespace.of(workload.name())
                         : workload.namespace();
-        PlacePermission permission =
-                placed.placement()
-                        .policyKey()
-                        .filter(policy -> objects.apply(policy).isPresent())
-                        .map(policy -> permissionOf(policy, namespace))
-                        .orElse(PlacePermission.EVERYWHERE);
-        return permission.everywhere()
-                ? Set.of()
-                : placed.members().stream()
-                        .filter(member -> !permission.allows(member))
-                        .collect(Collectors.toUnmodifiableSet());
+        return placed.placement()
+                .policyKey()
+                .filter(policy -> objects.apply(policy).isPresent())
+                .map(policy -> permissionOf(policy, namespace))
+                .orElse(PlacePermission.EVERYWHERE);
     }
 
     private PlacePermission permissionOf(ResourceKey policy, Namespace namespace) {

@@ -89,6 +89,37 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
     }
 
     @Test
+    void aWorkloadThatLeavesARevokedMemberOnlyScalesDownThere() {
+        authorIn("team");
+        grantPlace(FRA);
+        placement("Deployment", "web", FRA, 2);
+        settle();
+        placement("Deployment", "web", LON, 2);
+        replicaCounts.put(WEB, Map.of(FRA, new MemberReplicaCounts(2, 2)));
+        put(
+                ResourceType.DEPLOYMENTS,
+                deployment("web", 2)
+                        .edit(root ->
+                                root.withObject("/spec/template/spec").put("hostname", "new")));
+        assertThat(writes()).isEqualTo(Map.of(WEB, "APPLY"));
+
+        grantPlace(LON);
+        assertThat(writes()).isEmpty();
+
+        replicaCounts.put(
+                WEB,
+                Map.of(FRA, new MemberReplicaCounts(2, 2), LON, new MemberReplicaCounts(2, 1)));
+        settle();
+        assertThat(liveObjects.get(WEB).at("spec", "replicas").asInt()).isEqualTo(1);
+        assertThat(liveObjects.get(WEB).node().findValuesAsText("hostname")).isEmpty();
+
+        replicaCounts.put(
+                WEB,
+                Map.of(FRA, new MemberReplicaCounts(1, 1), LON, new MemberReplicaCounts(2, 2)));
+        assertThat(writes()).isEqualTo(Map.of(WEB, "DELETE", SETTINGS, "DELETE"));
+    }
+
+    @Test
     void aRevokedMemberStopsAndStartsAProtectedWorkloadWithTheContentOfItsCopy() {
         protectedWorkloads.add(WEB);
         settle();
@@ -476,17 +507,26 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
     }
 
     private void placement(String kind, String name, ClusterName member) {
+        placement(kind, name, member, 1);
+    }
+
+    private void placement(String kind, String name, ClusterName member, int replicas) {
         put(
                 ResourceType.PLACEMENTS,
                 json(
                         """
                         {'metadata': {'namespace': 'shop', 'name': '%s-%s'},
                          'spec': {'workload': {'apiVersion': 'apps/v1', 'kind': '%s', 'name': '%1$s'},
-                                  'policy': 'PlacementPolicy shop/all', 'replicas': 1,
-                                  'clusters': [{'cluster': '%s', 'replicas': 1}],
+                                  'policy': 'PlacementPolicy shop/all', 'replicas': %5$d,
+                                  'clusters': [{'cluster': '%s', 'replicas': %5$d}],
                                   'dependencies': [{'plural': 'configmaps', 'name': 'settings'}]}}
                         """
-                                .formatted(name, kind.toLowerCase(Locale.ROOT), kind, member)));
+                                .formatted(
+                                        name,
+                                        kind.toLowerCase(Locale.ROOT),
+                                        kind,
+                                        member,
+                                        replicas)));
     }
 
     private void authorIn(String group) {

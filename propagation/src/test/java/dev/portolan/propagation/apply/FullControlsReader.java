@@ -6,6 +6,7 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
 
+import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
@@ -266,7 +267,7 @@ public final class FullControlsReader {
                 placement.spec().clusters().stream()
                         .map(ClusterReplicas::cluster)
                         .collect(Collectors.toUnmodifiableSet()),
-                Set.of(),
+                PlacePermission.EVERYWHERE,
                 suspendedBy,
                 own.suspend(),
                 own.keeps() ? Optional.of(key) : Optional.of(workload).filter(_ -> inheritsKeep),

@@ -5,6 +5,7 @@ import static dev.portolan.members.MemberTestManifests.stored;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;
@@ -62,7 +63,8 @@ class PermissionIndexTest {
                                     "web-deployment",
                                     "'spec': {'workload': {'apiVersion': 'apps/v1', 'kind': 'Deployment', 'name': 'web'}, 'policy': 'PlacementPolicy %s/all', 'clusters': [{'cluster': 'fra'}]}"
                                             .formatted(tenant)));
-            assertThat(index.revokedMembers(PlacedWorkload.of(placement, List.of()))).isEmpty();
+            PlacePermission permission = index.of(PlacedWorkload.of(placement, List.of()));
+            assertThat(placement.members()).isNotEmpty().allMatch(permission::allows);
         }
         visited.clear();
     }
