@@ -14,11 +14,9 @@ import dev.portolan.model.access.RuleResolver.Grant;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.StoredObject;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,14 +45,7 @@ public final class RbacAuthorizer {
     }
 
     public static RbacAuthorizer backedBy(ResourceStore store) {
-        return new RbacAuthorizer(
-                new RuleResolver(
-                        (type, namespace) ->
-                                store.list(type, namespace, ReadConsistency.LOCAL).items().stream()
-                                        .map(StoredObject::content)
-                                        .toList(),
-                        key -> store.get(key, ReadConsistency.LOCAL).map(StoredObject::content),
-                        RbacAuthorizer::logUnreadable));
+        return new RbacAuthorizer(RuleResolver.backedBy(store, RbacAuthorizer::logUnreadable));
     }
 
     /**

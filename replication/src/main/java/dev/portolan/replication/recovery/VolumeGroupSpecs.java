@@ -8,6 +8,7 @@ import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.model.volume.Rollback;
+import dev.portolan.model.volume.SnapshotHooks;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
 import dev.portolan.model.volume.VolumeGroup.Role;
@@ -157,7 +158,7 @@ final class VolumeGroupSpecs {
                 role == Role.Primary ? controlVote() : 0,
                 Optional.of(grant.primary()),
                 storageOn(member),
-                new VolumeGroup.Workload(isScaledToZero(), context.application().spec().hooks()),
+                new VolumeGroup.Workload(isScaledToZero(), hooksOn(member)),
                 terms.filter(_ -> role == Role.Primary),
                 context.application().spec().discard().stream()
                         .filter(id -> id.group().equals(group.name().group()))
@@ -168,6 +169,13 @@ final class VolumeGroupSpecs {
                 (isPrimary || moveIsDue)
                         ? TrialRequest.tokenFor(context.view(), grant, member)
                         : "");
+    }
+
+    /** A member that the workload's policy may not use keeps the hooks that it has. */
+    private Optional<SnapshotHooks> hooksOn(ClusterName member) {
+        return context.view().hookPermission().allows(member)
+                ? context.application().spec().hooks()
+                : group.volumeGroupOn(member).flatMap(found -> found.spec().workload().hooks());
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.portolan.replication.status;
 
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.SnapshotConsistency;
 import dev.portolan.model.volume.SnapshotHooks;
 import dev.portolan.model.volume.VolumeGroup;
@@ -23,8 +24,22 @@ final class ConsistencyCondition {
                         .map(VolumeGroupStatus::message)
                         .filter(message -> message.startsWith(SnapshotHooks.FAILURE_PREFIX))
                         .findFirst();
-        if (view.application().spec().hooks().isEmpty()) {
+        Optional<SnapshotHooks> hooks = view.application().spec().hooks();
+        Optional<ClusterName> withOtherHooks =
+                view.promotedVolumeGroups().stream()
+                        .filter(primary -> !primary.spec().workload().hooks().equals(hooks))
+                        .flatMap(primary -> primary.spec().primary().stream())
+                        .filter(member -> !view.hookPermission().allows(member))
+                        .findFirst();
+        if (hooks.isEmpty()) {
             conditions.remove(TYPE);
+        } else if (withOtherHooks.isPresent()) {
+            conditions.set(
+                    TYPE,
+                    false,
+                    "HooksNotPermitted",
+                    "the hooks wait until the workload's policy may use %s: %s"
+                            .formatted(withOtherHooks.get(), view.hookPermission().denial()));
         } else if (failure.isPresent()) {
             conditions.set(TYPE, false, "HookFailed", failure.get());
         } else if (primaries.stream()

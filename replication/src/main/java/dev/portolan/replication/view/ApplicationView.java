@@ -1,5 +1,6 @@
 package dev.portolan.replication.view;
 
+import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
@@ -45,6 +46,7 @@ import java.util.stream.Stream;
  *     from it automatically, or have done so
  * @param retained while a Restore asks for them: the retained copies of this namespace
  * @param renumbered the members in which overrides change the ordinals of a StatefulSet
+ * @param hookPermission the members that may get the application's current hooks
  */
 public record ApplicationView(
         ProtectedApplication application,
@@ -57,7 +59,8 @@ public record ApplicationView(
         List<RecoveryOperation> operations,
         List<ProtectedApplication> cohort,
         List<RetainedCopy> retained,
-        Set<ClusterName> renumbered) {
+        Set<ClusterName> renumbered,
+        PlacePermission hookPermission) {
     public ApplicationView {
         verdicts = List.copyOf(verdicts);
         members = Map.copyOf(members);

@@ -3,6 +3,9 @@ package dev.portolan.replication.view;
 import com.google.common.base.Throwables;
 import com.google.common.collect.Maps;
 
+import dev.portolan.model.access.PlacePermission;
+import dev.portolan.model.access.PolicyAuthor;
+import dev.portolan.model.access.RuleResolver;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
@@ -67,12 +70,16 @@ public final class ApplicationViewReader {
      */
     private static final int MAX_COHORT = 64;
 
+    private static final PlacePermission WITHOUT_POLICY =
+            new PlacePermission(false, Set.of(), "no such policy exists");
+
     private final ResourceStore store;
     private final MemberPort members;
     private final VolumeGroupFetcher fetcher;
     private final EpochStore epochs;
     private final ExecutorService executor;
     private final PlacementVerdictCache verdictCache;
+    private final RuleResolver rules;
 
     public ApplicationViewReader(
             ResourceStore store,
@@ -87,6 +94,8 @@ public final class ApplicationViewReader {
         this.executor = executor;
         this.verdictCache = verdictCache;
         fetcher = new VolumeGroupFetcher(members, executor, memberTimeout);
+        // An unreadable binding grants nothing, and the API's authorizer logs it.
+        rules = RuleResolver.backedBy(store, (_, _) -> {});
     }
 
     /**
@@ -215,8 +224,28 @@ public final class ApplicationViewReader {
                         cohort(application, clusters),
                         retainedCopies(application, operations),
                         workload.map(found -> renumbered(found, placement, clusters))
-                                .orElse(Set.of()));
+                                .orElse(Set.of()),
+                        hookPermission(application, placement));
         return new Result(view, surplus);
+    }
+
+    /**
+     * Hooks are code, so they go only where the workload's policy may place. Pods can outlive that
+     * policy, and deleting it must not lift the limit.
+     */
+    private PlacePermission hookPermission(
+            ProtectedApplication application, Optional<Placement> placement) {
+        if (application.spec().hooks().isEmpty()) {
+            return PlacePermission.EVERYWHERE;
+        }
+        return placement
+                .flatMap(Placement::policyKey)
+                .flatMap(this::get)
+                .flatMap(policy -> parse(policy, PolicyAuthor::of))
+                .map(author ->
+                        author.map(user -> PlacePermission.of(rules, user, application.namespace()))
+                                .orElse(PlacePermission.EVERYWHERE))
+                .orElse(WITHOUT_POLICY);
     }
 
     private Set<ClusterName> renumbered(

@@ -8,6 +8,7 @@ import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ReplicaStatus;
+import dev.portolan.model.volume.SnapshotHooks;
 import dev.portolan.replication.agent.VolumeAgent;
 import dev.portolan.replication.fake.ReplicationTestbed;
 import dev.portolan.replication.lease.VolumeLease;
@@ -102,6 +103,52 @@ class MemberRolesIT {
                     .singleElement()
                     .matches(ReplicaStatus::verified);
         }
+    }
+
+    @Test
+    void aRevokedMemberKeepsTheHooksThatItHas() throws Exception {
+        try (var federation = new ReplicationTestbed(root, "fra", "lon")) {
+            protect(federation);
+            federation.permitOnly("fra");
+            setHook(federation, "old");
+            await().until(() -> hookIn(federation, "fra").equals(List.of("old")));
+
+            federation.permitOnly("lon");
+            setHook(federation, "new");
+            await().until(() -> hookIn(federation, "lon").equals(List.of("new")));
+            awaitSnapshots(federation, 1);
+            assertThat(hookIn(federation, "fra")).containsExactly("old");
+            await().until(() -> federation.conditionReasons().contains("HooksNotPermitted"));
+
+            federation.remove(ReplicationTestbed.PLACEMENT_POLICY);
+            awaitSnapshots(federation, 2);
+            assertThat(hookIn(federation, "fra")).containsExactly("old");
+
+            federation.permitOnly("fra");
+            await().until(() -> hookIn(federation, "fra").equals(List.of("new")));
+        }
+    }
+
+    private static void setHook(ReplicationTestbed federation, String command) {
+        federation.editSpec(
+                ReplicationTestbed.APPLICATION,
+                spec ->
+                        spec.putObject("hooks")
+                                .put("timeoutSeconds", 1)
+                                .putArray("before")
+                                .add(command));
+    }
+
+    private static List<String> hookIn(ReplicationTestbed federation, String member) {
+        return federation
+                .member(member)
+                .listGroups()
+                .getFirst()
+                .spec()
+                .workload()
+                .hooks()
+                .map(SnapshotHooks::before)
+                .orElse(List.of());
     }
 
     @Test

@@ -70,6 +70,8 @@ public final class ReplicationTestbed implements AutoCloseable {
             new ResourceKey(ResourceType.STATEFUL_SETS, SHOP, "orders");
     public static final ResourceKey APPLICATION =
             new ResourceKey(ResourceType.PROTECTED_APPLICATIONS, SHOP, "orders");
+    public static final ResourceKey PLACEMENT_POLICY =
+            new ResourceKey(ResourceType.PLACEMENT_POLICIES, SHOP, "all");
 
     private final InstantSource clock = InstantSource.system();
     private final PeerAuthority authority = PeerAuthority.create(clock.instant());
@@ -402,6 +404,32 @@ public final class ReplicationTestbed implements AutoCloseable {
                    "jsonPatch": [{"op": "add", "path": "/spec/ordinals", "value": {"start": 100}}]}]}}
                 """
                         .formatted(member));
+    }
+
+    /** Lets a policy place the workload whose author has the verb {@code place} on one member. */
+    public void permitOnly(String member) {
+        put(
+                ResourceKey.of(ResourceType.CLUSTER_ROLES, "place"),
+                """
+                {"metadata": {"name": "place"}, "rules": [{"verbs": ["place"], "apiGroups": ["portolan.dev"],
+                 "resources": ["memberclusters"], "resourceNames": ["%s"]}]}
+                """
+                        .formatted(member));
+        put(
+                new ResourceKey(ResourceType.ROLE_BINDINGS, SHOP, "place"),
+                """
+                {"metadata": {"namespace": "shop", "name": "place"}, "subjects": [{"kind": "User", "name": "edda"}],
+                 "roleRef": {"kind": "ClusterRole", "name": "place"}}
+                """);
+        put(
+                PLACEMENT_POLICY,
+                """
+                {"metadata": {"namespace": "shop", "name": "all"}, "status": {"author": {"user": "edda"}},
+                 "spec": {"resourceSelectors": [{"apiVersion": "apps/v1", "kind": "StatefulSet"}]}}
+                """);
+        editSpec(
+                new ResourceKey(ResourceType.PLACEMENTS, SHOP, "orders-statefulset"),
+                spec -> spec.put("policy", "PlacementPolicy shop/all"));
     }
 
     public void remove(ResourceKey key) {

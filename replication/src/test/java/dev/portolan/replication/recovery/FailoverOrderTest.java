@@ -2,6 +2,7 @@ package dev.portolan.replication.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.replication.view.ApplicationView;
@@ -57,7 +58,8 @@ class FailoverOrderTest {
                         List.of(),
                         Stream.concat(Stream.of(application), Stream.of(others)).toList(),
                         List.of(),
-                        Set.of());
+                        Set.of(),
+                        PlacePermission.EVERYWHERE);
         return FailoverOrder.reasonToWait(view, Duration.ofSeconds(overdueSeconds)).orElse("");
     }
 

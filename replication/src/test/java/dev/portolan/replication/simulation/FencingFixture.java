@@ -1,5 +1,6 @@
 package dev.portolan.replication.simulation;
 
+import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.fixture.MemberClusterFixture;
@@ -141,6 +142,7 @@ final class FencingFixture {
                 List.of(),
                 List.of(),
                 List.of(),
-                Set.of());
+                Set.of(),
+                PlacePermission.EVERYWHERE);
     }
 }

@@ -2,6 +2,7 @@ package dev.portolan.replication.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Condition;
@@ -167,7 +168,8 @@ class ProtectionStatusBuilderTest {
                 List.of(),
                 List.of(),
                 List.of(),
-                Set.of());
+                Set.of(),
+                PlacePermission.EVERYWHERE);
     }
 
     private static ProtectedApplication application(ProtectedApplication.Status status) {
