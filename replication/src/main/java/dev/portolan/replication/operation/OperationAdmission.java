@@ -101,9 +101,9 @@ final class OperationAdmission {
             return reject(
                     "InvalidTarget", target + " cannot be both the target and attested as stopped");
         }
-        Optional<String> otherClaims = view.otherClaimsIn(target);
-        if (otherClaims.isPresent() && !view.isGrantedTo(target)) {
-            return reject("InvalidTarget", otherClaims.get());
+        Optional<String> veto = view.vetoOfMoveTo(target);
+        if (veto.isPresent()) {
+            return reject("InvalidTarget", veto.get());
         }
         for (GroupView group : view.groups()) {
             Grant grant = group.grant().orElseThrow();

@@ -141,6 +141,10 @@ public final class OperationDecider {
                     recovery,
                     now);
         }
+        Optional<String> veto = view.vetoOfMoveTo(target);
+        if (veto.isPresent()) {
+            return status.failed("InvalidTarget", OperationAdmission.notMoved(veto.get()), now);
+        }
         if (RequestedMove.of(view).isEmpty()) {
             return status.failed(
                     "Aborted",

@@ -37,6 +37,7 @@ public record RequestedMove(
                 .target()
                 .filter(_ -> operation.spec().restore().isEmpty())
                 .filter(target -> view.isGrantedTo(target) || !isOvertaken(view, operation))
+                .filter(target -> view.vetoOfMoveTo(target).isEmpty())
                 .map(target ->
                         new RequestedMove(
                                 operation.spec().type(), target, Optional.of(operation.name())));

@@ -244,6 +244,14 @@ public record ApplicationView(
                 : Optional.empty();
     }
 
+    /**
+     * Returns the reason why not even a requested move may go to a member. Once a group is granted
+     * to it, the others must follow.
+     */
+    public Optional<String> vetoOfMoveTo(ClusterName member) {
+        return otherClaimsIn(member).filter(_ -> !isGrantedTo(member));
+    }
+
     /** Returns true if the member is the granted primary of at least one group. */
     public boolean isGrantedTo(ClusterName member) {
         return grants().anyMatch(grant -> grant.primary().equals(member));

@@ -9,6 +9,7 @@ import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RecoveryOperation.Phase;
 import dev.portolan.replication.fake.ReplicationTestbed;
+import dev.portolan.replication.lease.VolumeLease;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -155,6 +156,32 @@ class RecoveryOperationIT {
             assertThat(awaitEnd(federation, "attested").message())
                     .startsWith("failover from fra to lon");
             assertThat(federation.operation("plain").reason()).isEqualTo("Superseded");
+        }
+    }
+
+    @Test
+    void anAdmittedFailoverEndsIfAnOverrideRenumbersThePodsOfItsTarget() throws Exception {
+        try (var federation = new ReplicationTestbed(root, "fra", "lon");
+                var _ = new WriterPod(federation, "fra")) {
+            protect(federation);
+            federation.stopLeader();
+            federation.isolate("fra");
+            VolumeLease lease = federation.lease();
+            federation.loseLease();
+            federation.startLeader(2);
+            federation.request("force", "'type': 'Failover', 'acceptDataLoss': true");
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            federation.operation("force").reason().equals("FencingUnverified"));
+
+            federation.renumberIn("lon");
+            federation.stopLeader();
+            federation.putLease(lease);
+            federation.startLeader(3);
+
+            assertThat(awaitEnd(federation, "force").message()).contains("ordinals in lon");
+            assertThat(federation.operation("force").reason()).isEqualTo("InvalidTarget");
+            assertThat(federation.backup().orElseThrow().primary().value()).isEqualTo("fra");
         }
     }
 
