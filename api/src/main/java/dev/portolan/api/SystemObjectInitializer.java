@@ -97,12 +97,12 @@ public final class SystemObjectInitializer {
         ResourceKey key = DefaultServiceAccount.keyIn(Namespace.of(namespace.key().name()));
         ObjectNode account = newObject("v1", "ServiceAccount", key.name());
         account.withObject("/metadata").put("namespace", key.namespace().name());
-        // The update changes nothing. Its precondition fails if a deletion of the namespace has
-        // begun.
+        // The precondition fails if a deletion of the namespace has begun.
         store.write(
-                List.of(
-                        Write.update(namespace.key(), namespace.content(), namespace.revision()),
-                        Write.create(key, Document.wrap(account))));
+                new Write.Create(
+                        key,
+                        Document.wrap(account),
+                        Map.of(namespace.key(), namespace.revision())));
     }
 
     private static boolean isProtected(StoredObject role) {

@@ -9,6 +9,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.Write;
 
 import org.junit.jupiter.api.Test;
@@ -100,9 +101,16 @@ class CrdLifecycleTest {
                 .beforeWrite(_ -> {
                     api.store().beforeWrite(_ -> {});
                     api.delete(CRDS + "/widgets.example.com", "");
+                    // The server does not live to make a second write.
+                    api.store()
+                            .beforeWrite(_ -> {
+                                throw new StoreException(
+                                        StoreException.Reason.UNAVAILABLE, "crashed");
+                            });
                 });
 
         api.expect(403, "root", "POST", WIDGETS, "{'metadata': {'name': 'late'}}");
+        api.store().beforeWrite(_ -> {});
 
         define("example.com", "widgets", "Widget");
         assertThat(api.get(WIDGETS).json().items("items")).isEmpty();

@@ -1,5 +1,8 @@
 package dev.portolan.model.resource;
 
+import com.google.common.collect.ImmutableSortedMap;
+
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -9,8 +12,19 @@ import java.util.Optional;
 public sealed interface Write {
     ResourceKey key();
 
-    /** Creates an object that must not exist yet. */
-    record Create(ResourceKey key, Document content) implements Write {}
+    /**
+     * Creates an object that must not exist yet.
+     *
+     * @param parents other objects, such as its Namespace, with the revisions that they must have
+     *     before the transaction. A refusal names the first that has changed or is missing
+     */
+    record Create(ResourceKey key, Document content, Map<ResourceKey, Revision> parents)
+            implements Write {
+        public Create {
+            // Sorted, so that every replica gives the same refusal.
+            parents = ImmutableSortedMap.copyOf(parents);
+        }
+    }
 
     /**
      * Replaces an existing object. If {@code expected} is present, the object must be at that
@@ -26,7 +40,7 @@ public sealed interface Write {
     record Delete(ResourceKey key, Optional<Revision> expected) implements Write {}
 
     static Write create(ResourceKey key, Document content) {
-        return new Create(key, content);
+        return new Create(key, content, Map.of());
     }
 
     static Write update(ResourceKey key, Document content, Revision expected) {

@@ -31,7 +31,7 @@ public sealed interface WriteOutcome {
     /** A create failed because the object exists. */
     record AlreadyExists(StoredObject existing) implements WriteOutcome {}
 
-    /** An update or delete failed because the object does not exist. */
+    /** The object of an update or delete, or the parent of a new one, does not exist. */
     record NotFound(ResourceKey key) implements WriteOutcome {}
 
     /** The object is not at the expected revision. */

@@ -150,9 +150,10 @@ final class ApplyHandler {
         ObjectNode body = applied.mutableCopy();
         // As in Kubernetes, an apply that creates the object ignores the resourceVersion.
         body.withObject("/metadata").remove("resourceVersion");
-        AdmittedObject admitted = createHandler.admitNew(request, body, now);
+        CreateHandler.NewObject admitted = createHandler.admitNew(request, body, now);
         try {
-            StoredObject created = createHandler.persist(request, admitted.content());
+            StoredObject created =
+                    createHandler.persist(request, admitted.content(), admitted.parents());
             return Optional.of(new WriteResult(201, created, admitted.warnings()));
         } catch (ApiException e) {
             if (e.status().reason().equals("AlreadyExists")) {

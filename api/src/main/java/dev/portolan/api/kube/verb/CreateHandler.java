@@ -13,11 +13,15 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Write;
 import dev.portolan.model.workload.CustomKind;
 
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /** The handler for {@code POST} to a collection, which creates an object. */
@@ -30,6 +34,14 @@ final class CreateHandler {
     private final DynamicAdmissionStage dynamicAdmission;
     private final InstantSource clock;
     private final RandomGenerator random;
+
+    /**
+     * An object that is ready to be created.
+     *
+     * @param parents its Namespace and its CustomResourceDefinition, if it has them, with the
+     *     revisions at which admission found them active
+     */
+    record NewObject(Document content, List<String> warnings, Map<ResourceKey, Revision> parents) {}
 
     CreateHandler(
             OptimisticStore store,
@@ -83,25 +95,26 @@ final class CreateHandler {
 
     private ApiResponse.Buffered createOnce(ResourceRequest request, ObjectNode body) {
         Instant now = clock.instant();
-        AdmittedObject admitted = admitNew(request, body, now);
+        NewObject admitted = admitNew(request, body, now);
         StoredObject created =
                 persist(
                         request,
                         ManagedFieldsUpdater.recordUpdate(
-                                request, Optional.empty(), admitted.content(), now));
+                                request, Optional.empty(), admitted.content(), now),
+                        admitted.parents());
         return new WriteResult(201, created, admitted.warnings()).toResponse(request, now);
     }
 
     /**
      * Initializes the metadata of a new object and runs admission. Takes ownership of {@code body}.
      */
-    AdmittedObject admitNew(ResourceRequest request, ObjectNode body, Instant now) {
+    NewObject admitNew(ResourceRequest request, ObjectNode body, Instant now) {
         if (body.path("metadata").hasNonNull("resourceVersion")
                 && !body.path("metadata").path("resourceVersion").asText().isEmpty()) {
             throw ApiErrors.badRequest(
                     "resourceVersion should not be set on objects to be created");
         }
-        requireActiveNamespace(request);
+        Map<ResourceKey, Revision> parents = activeParents(request);
         AdmissionPipeline.Decoded decoded =
                 AdmissionPipeline.decode(request.requestedKind(), body, request.request());
         ObjectNode object =
@@ -112,46 +125,61 @@ final class CreateHandler {
         AdmittedObject admitted =
                 pipeline.admit(request, object, Optional.empty(), decoded.warnings());
         dynamicAdmission.validate(request, admitted.content(), Optional.empty());
-        return admitted;
+        return new NewObject(admitted.content(), admitted.warnings(), parents);
     }
 
     /**
-     * Checks that the namespace of a create request is active, like Kubernetes' NamespaceLifecycle
-     * admission plugin.
+     * Returns the {@link NewObject#parents}. Checks that the namespace is active, like Kubernetes'
+     * NamespaceLifecycle admission plugin; {@link CustomResourceRules} checks the definition.
      *
-     * @throws ApiException 404 if it does not exist, 403 if it is terminating
+     * @throws ApiException 404 if the namespace does not exist, 403 if it is terminating
      */
-    private void requireActiveNamespace(ResourceRequest request) {
-        if (!request.kind().namespaced()) {
-            return;
+    private Map<ResourceKey, Revision> activeParents(ResourceRequest request) {
+        Map<ResourceKey, Revision> parents = new TreeMap<>();
+        request.kind()
+                .applied()
+                .ifPresent(applied ->
+                        parents.put(
+                                CustomKind.definitionKey(request.kind().type()),
+                                applied.definition().revision()));
+        if (request.kind().namespaced()) {
+            ResourceKey key = ResourceKey.of(ResourceType.NAMESPACES, request.namespace().name());
+            StoredObject namespace =
+                    requireActive(request.key(), key, store.readForAttempt(key, 0));
+            parents.put(key, namespace.revision());
         }
-        ResourceKey key = ResourceKey.of(ResourceType.NAMESPACES, request.namespace().name());
-        StoredObject namespace =
-                store.readForAttempt(key, 0).orElseThrow(() -> ApiErrors.notFound(key));
-        if (ObjectFields.isTerminating(namespace.content())) {
-            throw ApiErrors.forbidden(
-                    request.key(),
-                    "unable to create new content in namespace "
-                            + request.namespace()
-                            + " because it is being terminated");
+        return parents;
+    }
+
+    private static StoredObject requireActive(
+            ResourceKey object, ResourceKey parent, Optional<StoredObject> found) {
+        if (found.isPresent() && !ObjectFields.isTerminating(found.get().content())) {
+            return found.get();
         }
+        if (!parent.type().equals(ResourceType.NAMESPACES)) {
+            throw CustomResourceRules.definitionIsTerminating(object);
+        }
+        throw found.isEmpty()
+                ? ApiErrors.notFound(parent)
+                : ApiErrors.forbidden(
+                        object,
+                        "unable to create new content in namespace "
+                                + parent.name()
+                                + " because it is being terminated");
     }
 
     /**
-     * Stores a new object. A dry run only checks its size and that the name is free; it reads as
-     * attempt 1, which makes the read linearizable.
+     * Stores a new object, unless the deletion of a parent has begun. The store checks that in the
+     * same transaction, so a later deletion finds the object. A dry run only checks its size and
+     * that the name is free; it reads as attempt 1, which makes the read linearizable.
      */
-    StoredObject persist(ResourceRequest request, Document admitted) {
+    StoredObject persist(
+            ResourceRequest request, Document admitted, Map<ResourceKey, Revision> parents) {
         Document content = VersionConversion.stored(request.kind(), admitted);
         ObjectLimits.checkServed(request.kind(), content, Document.empty());
         ResourceKey key = request.key(content.name());
         if (!request.isDryRun()) {
-            StoredObject created = store.create(key, content);
-            request.kind()
-                    .applied()
-                    .ifPresent(
-                            applied -> undoIfUndefined(created, applied.definition().revision()));
-            return created;
+            return createUnder(parents, key, content);
         }
         if (store.readForAttempt(key, 1).isPresent()) {
             throw ApiErrors.alreadyExists(key);
@@ -159,22 +187,34 @@ final class CreateHandler {
         return DryRunResult.record(OptimisticStore.dryRunObject(key, content));
     }
 
-    /**
-     * Removes a new custom object if its definition was deleted during the request. A deletion that
-     * this node does not see yet follows the object in the log, and so finds it.
-     */
-    private void undoIfUndefined(StoredObject created, Revision admittedUnder) {
-        boolean isDefined =
-                store.readLocal(CustomKind.definitionKey(created.key().type()))
-                        .filter(crd ->
-                                crd.revision().equals(admittedUnder)
-                                        || !(crd.created().isAfter(admittedUnder)
-                                                || ObjectFields.isTerminating(crd.content())))
-                        .isPresent();
-        if (!isDefined) {
-            var _ = store.tryRemove(created);
-            throw CustomResourceRules.definitionIsTerminating(created.key());
+    private StoredObject createUnder(
+            Map<ResourceKey, Revision> parents, ResourceKey key, Document content) {
+        for (int attempt = 0; attempt < OptimisticStore.MAX_ATTEMPTS; attempt++) {
+            Map<ResourceKey, Revision> current = new TreeMap<>(parents);
+            current.replaceAll((parent, admitted) -> currentRevision(key, parent, admitted));
+            Optional<StoredObject> created =
+                    store.tryCreate(new Write.Create(key, content, current));
+            if (created.isPresent()) {
+                return created.get();
+            }
         }
+        throw ApiErrors.conflict(key, "its namespace or definition keeps changing; try again");
+    }
+
+    /**
+     * Returns the revision of a parent that is still active. This node's copy suffices: after a
+     * refused write, it has the change that caused the refusal.
+     */
+    private Revision currentRevision(ResourceKey object, ResourceKey parent, Revision admitted) {
+        Optional<StoredObject> found = store.readLocal(parent);
+        if (found.isPresent() && found.get().revision().equals(admitted)) {
+            return admitted;
+        }
+        StoredObject active = requireActive(object, parent, found);
+        if (active.created().isAfter(admitted)) {
+            throw ApiErrors.conflict(object, parent + " was deleted and created again; try again");
+        }
+        return active.revision();
     }
 
     private String randomSuffix() {

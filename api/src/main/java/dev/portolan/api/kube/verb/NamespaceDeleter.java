@@ -22,7 +22,9 @@ import java.util.function.BooleanSupplier;
  * attempt 0 prefers this node's local copy; reads after a conflict are linearizable.
  */
 final class NamespaceDeleter {
-    /** Repeated sweeps catch objects that were created while the namespace was being emptied. */
+    /**
+     * Repeated sweeps catch objects that controllers created while the namespace was being emptied.
+     */
     private static final int MAX_SWEEPS = 5;
 
     private final ResourceStore store;

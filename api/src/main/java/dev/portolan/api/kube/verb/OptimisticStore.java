@@ -47,17 +47,16 @@ final class OptimisticStore {
     }
 
     /**
-     * Creates an object.
+     * Creates an object and returns it, or empty if a parent was changed or deleted concurrently.
      *
      * @throws ApiException 409 if it already exists
      */
-    StoredObject create(ResourceKey key, Document content) {
-        RequestCost.chargeWrite(content::weight);
-        return switch (store.write(Write.create(key, content))) {
-            case WriteOutcome.Written written -> written.singleObject();
-            case WriteOutcome.AlreadyExists ignored -> throw ApiErrors.alreadyExists(key);
-            case WriteOutcome.NotFound ignored -> throw ApiErrors.notFound(key);
-            case WriteOutcome.Conflict ignored -> throw ApiErrors.staleResourceVersion(key);
+    Optional<StoredObject> tryCreate(Write.Create create) {
+        RequestCost.chargeWrite(create.content()::weight);
+        return switch (store.write(create)) {
+            case WriteOutcome.Written written -> Optional.of(written.singleObject());
+            case WriteOutcome.AlreadyExists _ -> throw ApiErrors.alreadyExists(create.key());
+            case WriteOutcome.NotFound _, WriteOutcome.Conflict _ -> Optional.empty();
         };
     }
 

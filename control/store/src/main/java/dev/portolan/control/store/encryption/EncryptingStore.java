@@ -102,7 +102,8 @@ public final class EncryptingStore implements ResourceStore {
             return write;
         }
         return switch (write) {
-            case Write.Create(var key, var content) -> new Write.Create(key, encrypt(key, content));
+            case Write.Create(var key, var content, var parents) ->
+                    new Write.Create(key, encrypt(key, content), parents);
             case Write.Update(var key, var content, var expected) ->
                     new Write.Update(key, encrypt(key, content), expected);
             case Write.Delete delete -> delete;

@@ -16,7 +16,9 @@ import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -38,6 +40,7 @@ public final class CommandCodec {
     private static final int CREATE = 1;
     private static final int UPDATE = 2;
     private static final int DELETE = 3;
+    private static final int CREATE_WITH_PARENTS = 4;
 
     private CommandCodec() {}
 
@@ -136,9 +139,17 @@ public final class CommandCodec {
     private static void encodeWrite(BinaryWriter out, Write write) {
         switch (write) {
             case Write.Create create -> {
-                out.writeTag(CREATE);
+                out.writeTag(create.parents().isEmpty() ? CREATE : CREATE_WITH_PARENTS);
                 out.writeKey(create.key());
                 out.writeBytes(create.content().toBytes());
+                if (!create.parents().isEmpty()) {
+                    out.writeList(
+                            create.parents().entrySet(),
+                            parent -> {
+                                out.writeKey(parent.getKey());
+                                out.writeNumber(parent.getValue().value());
+                            });
+                }
             }
             case Write.Update update -> {
                 out.writeTag(UPDATE);
@@ -169,7 +180,10 @@ public final class CommandCodec {
     private static Write decodeWrite(BinaryReader in) {
         int tag = in.readTag();
         return switch (tag) {
-            case CREATE -> new Write.Create(in.readKey(), Document.packed(in.readBytes()));
+            case CREATE -> Write.create(in.readKey(), Document.packed(in.readBytes()));
+            case CREATE_WITH_PARENTS ->
+                    new Write.Create(
+                            in.readKey(), Document.packed(in.readBytes()), decodeParents(in));
             case UPDATE ->
                     new Write.Update(
                             in.readKey(),
@@ -178,6 +192,14 @@ public final class CommandCodec {
             case DELETE -> new Write.Delete(in.readKey(), in.readOptional(in::readRevision));
             default -> throw new StateFormatException("unknown write tag " + tag);
         };
+    }
+
+    private static Map<ResourceKey, Revision> decodeParents(BinaryReader in) {
+        Map<ResourceKey, Revision> parents = new HashMap<>();
+        for (int remaining = in.readCount(); remaining > 0; remaining--) {
+            parents.put(in.readKey(), in.readRevision());
+        }
+        return parents;
     }
 
     private static void encodeCommit(BinaryWriter out, PlanCommitter.Commit commit) {

@@ -1,5 +1,6 @@
 package dev.portolan.control.store.state;
 
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
@@ -8,6 +9,7 @@ import dev.portolan.model.resource.WriteOutcome;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -23,7 +25,7 @@ final class TransactionHandler {
         for (Write write : transact.writes()) {
             Optional<StoredObject> actual = state.get(write.key());
             currentObjects.add(actual);
-            Optional<WriteOutcome> refusal = checkPrecondition(write, actual);
+            Optional<WriteOutcome> refusal = checkPrecondition(state, write, actual);
             if (refusal.isPresent()) {
                 return new StateTransition(
                         state, new StoreResult.WriteResult(refusal.get()), List.of());
@@ -51,18 +53,33 @@ final class TransactionHandler {
     }
 
     private static Optional<WriteOutcome> checkPrecondition(
-            Write write, Optional<StoredObject> actual) {
+            FederationState state, Write write, Optional<StoredObject> actual) {
         return switch (write) {
-            case Write.Create create -> actual.map(WriteOutcome.AlreadyExists::new);
-            case Write.Update update -> checkPrecondition(write, actual, update.expected());
-            case Write.Delete delete -> checkPrecondition(write, actual, delete.expected());
+            case Write.Create create ->
+                    actual.isPresent()
+                            ? Optional.of(new WriteOutcome.AlreadyExists(actual.get()))
+                            : checkParents(state, create);
+            case Write.Update update -> checkRevision(write.key(), actual, update.expected());
+            case Write.Delete delete -> checkRevision(write.key(), actual, delete.expected());
         };
     }
 
-    private static Optional<WriteOutcome> checkPrecondition(
-            Write write, Optional<StoredObject> actual, Optional<Revision> expected) {
+    private static Optional<WriteOutcome> checkParents(FederationState state, Write.Create create) {
+        for (Map.Entry<ResourceKey, Revision> parent : create.parents().entrySet()) {
+            ResourceKey key = parent.getKey();
+            Optional<WriteOutcome> refusal =
+                    checkRevision(key, state.get(key), Optional.of(parent.getValue()));
+            if (refusal.isPresent()) {
+                return refusal;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<WriteOutcome> checkRevision(
+            ResourceKey key, Optional<StoredObject> actual, Optional<Revision> expected) {
         if (actual.isEmpty()) {
-            return Optional.of(new WriteOutcome.NotFound(write.key()));
+            return Optional.of(new WriteOutcome.NotFound(key));
         }
         return expected.filter(revision -> !revision.equals(actual.get().revision()))
                 .map(revision -> new WriteOutcome.Conflict(actual.get(), revision));

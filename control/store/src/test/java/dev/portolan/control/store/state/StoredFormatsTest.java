@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -44,6 +45,24 @@ class StoredFormatsTest {
                 .containsExactlyElementsOf(golden);
         assertThat(golden.stream().map(line -> CommandCodec.decode(HexFormat.of().parseHex(line))))
                 .containsExactlyElementsOf(requests);
+    }
+
+    @Test
+    void aCreateWithParentsMatchesItsGoldenFile() throws IOException {
+        String golden = goldenLines("create-with-parents-1.hex").getFirst();
+        var create =
+                new Write.Create(
+                        StateFixtures.workloadKey("web"),
+                        Document.empty(),
+                        Map.of(
+                                ResourceKey.of(ResourceType.NAMESPACES, "shop"), new Revision(7),
+                                StateFixtures.clusterKey("fra"), new Revision(300)));
+        var request =
+                new CommandRequest(
+                        new RequestId(SESSION, 1), new StoreCommand.Transact(List.of(create)));
+
+        assertThat(hex(CommandCodec.encode(request))).isEqualTo(golden);
+        assertThat(CommandCodec.decode(HexFormat.of().parseHex(golden))).isEqualTo(request);
     }
 
     @Test
