@@ -40,6 +40,8 @@ embedded:
 
 # true: runs one pod, which reads a backup from `kubectl attach` and restores it before it starts.
 restore: false
+# A restore needs true: certificates that were revoked after the backup work again, until you revoke them anew.
+acceptLostRevocations: false
 
 # One Service has all ports: 8443 (Kubernetes API), 8444 (gRPC), 8445 (console) and 1053 (DNS, over UDP and TCP).
 service:

@@ -58,7 +58,7 @@ spec:
   {{- if .Values.restore }}
   initContainers:
     - name: restore
-      args: [backup, restore, "-", --config=/etc/portolan/settings/portolan.yaml]
+      args: [backup, restore, "-", --accept-lost-revocations, --config=/etc/portolan/settings/portolan.yaml]
       stdin: true
       stdinOnce: true
       {{- include "portolan.container" . | nindent 6 }}

@@ -21,6 +21,10 @@
   {{- $problems = append $problems "names is empty: list the load balancer's host name or address, or clients reject the serving certificate" }}
 {{- end }}
 
+{{- if and .Values.restore (not .Values.acceptLostRevocations) }}
+  {{- $problems = append $problems "restore is true, and certificates that were revoked after the backup would work again: set acceptLostRevocations=true, and revoke them anew" }}
+{{- end }}
+
 {{- $chartSettings := include "portolan.chartSettings" . | fromYaml }}
 {{- range $section, $settings := .Values.settings }}
   {{- range $key, $_ := $settings }}

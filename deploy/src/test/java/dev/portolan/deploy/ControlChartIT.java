@@ -37,7 +37,7 @@ class ControlChartIT {
             strings = {
                 ETCD,
                 EMBEDDED,
-                ETCD + "restore: true",
+                ETCD + "restore: true\nacceptLostRevocations: true",
                 "etcd: {endpoints: ['http://etcd:2379'], tlsSecret: ''}",
                 EMBEDDED + "replicas: 1\nembedded: {join: true}",
                 EMBEDDED + "replicas: 4\nembedded: {join: true}"
@@ -173,6 +173,7 @@ class ControlChartIT {
 {etcd: {endpoints: ['etcd:2379']}}                          | https?://
 {etcd: {endpoints: ['https://e:2379', 'http://f:2379']}}    | all https or all http
 {etcd: {endpoints: ['https://e:2379'], tlsSecret: ''}}      | etcd.tlsSecret is empty
+{engine: embedded, restore: true}                           | set acceptLostRevocations=true
 {engine: atomix}                                            | embedded
 {engine: embedded, replicas: 2}                             | starts with 1, 3 or 5
 {engine: embedded, replica: 3}                              | replica

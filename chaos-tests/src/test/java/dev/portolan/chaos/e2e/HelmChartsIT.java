@@ -242,7 +242,10 @@ class HelmChartsIT {
         release.portolan("backup", "create", backup.toString());
         release.control().run("create", "configmap", "after-the-backup");
         String[] restore =
-                Stream.concat(Stream.of(UPGRADED, "--set=restore=true"), Stream.of(options))
+                Stream.concat(
+                                Stream.of(
+                                        UPGRADED, "--set=restore=true,acceptLostRevocations=true"),
+                                Stream.of(options))
                         .toArray(String[]::new);
         assertThat(release.upgrade(restore).err()).contains("the control cluster still runs");
         release.deleteNodes();

@@ -55,6 +55,21 @@ final class RestoreCommand implements Callable<Integer> {
             description = "The data directory to restore into. Same as --set node.dataDir=DIR.")
     private Optional<Path> dataDir = Optional.empty();
 
+    @Option(
+            names = "--revocations-from",
+            paramLabel = "NEWER",
+            description =
+                    "A backup of the federation's latest state. The certificates that are revoked"
+                            + " in it stay revoked.")
+    private Optional<Path> revocationsFrom = Optional.empty();
+
+    @Option(
+            names = "--accept-lost-revocations",
+            description =
+                    "Restores without --revocations-from. Certificates that were revoked after the"
+                            + " backup work again.")
+    private boolean acceptsLostRevocations;
+
     @Override
     public Integer call() throws IOException {
         PortolanConfig config =
@@ -62,16 +77,31 @@ final class RestoreCommand implements Callable<Integer> {
                         dataDir.map(path -> Map.of("node.dataDir", path.toString()))
                                 .orElseGet(Map::of));
         Backup contents = readBackup();
-        new SecretCipher(Optional.of(EncryptionKeyFile.path(config)))
-                .requireReadable(
-                        SecretCipher.listSecrets(
-                                type -> contents.state().list(type, Namespace.NONE)));
+        var cipher = new SecretCipher(Optional.of(EncryptionKeyFile.path(config)));
+        cipher.requireReadable(
+                SecretCipher.listSecrets(type -> contents.state().list(type, Namespace.NONE)));
         Duration age = Duration.between(contents.metadata().takenAt(), Instant.now());
-        FederationState state = restore(contents, age, config);
+        FederationState state = restore(withLaterRevocations(contents, cipher), age, config);
         backup.print(
                 RestoreReport.text(contents.metadata(), state, config),
                 RestoreReport.json(contents.metadata(), state, config));
         return 0;
+    }
+
+    private Backup withLaterRevocations(Backup contents, SecretCipher cipher) {
+        if (revocationsFrom.isPresent()) {
+            return new LaterRevocations(BackupFile.read(revocationsFrom.get()), cipher)
+                    .addTo(contents);
+        }
+        if (!acceptsLostRevocations) {
+            throw new ClientException(
+                    "a certificate that was revoked after "
+                            + contents.metadata().takenAt()
+                            + " would work again. Back up what is left of the old cluster, and name"
+                            + " that file in --revocations-from. If nothing is left, or nothing was"
+                            + " revoked since, add --accept-lost-revocations");
+        }
+        return contents;
     }
 
     /**

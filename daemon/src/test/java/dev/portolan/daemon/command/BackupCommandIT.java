@@ -4,19 +4,27 @@ import static dev.portolan.daemon.command.CliFixture.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.portolan.control.engines.ControlNode;
 import dev.portolan.control.engines.ControlOptions;
 import dev.portolan.control.engines.LocalControlCluster;
 import dev.portolan.daemon.command.CliFixture.CommandResult;
+import dev.portolan.members.connect.SecretData;
+import dev.portolan.members.pull.JoinToken;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
+import dev.portolan.model.control.RevocationList;
 import dev.portolan.model.fixture.FakeControlCluster;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 
 import org.junit.jupiter.api.AfterEach;
@@ -33,8 +41,11 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 
 /** Tests the {@code portolan backup} commands against a real control node. */
 @Timeout(120)
@@ -147,7 +158,8 @@ class BackupCommandIT {
             "--data-dir",
             dataDir.toString(),
             "--set",
-            "node.name=node-1"
+            "node.name=node-1",
+            "--accept-lost-revocations"
         };
         CommandResult restored = run(restore);
 
@@ -163,6 +175,85 @@ class BackupCommandIT {
                     .hasValueSatisfying(
                             object -> assertThat(object.content()).isEqualTo(content()));
         }
+    }
+
+    @Test
+    void aRestoreDoesNotUndoRevocationsUnasked() {
+        Path file = directory.resolve("monday.backup");
+        createBackup(file);
+        Path dataDir = directory.resolve("home");
+
+        CommandResult refused =
+                run("backup", "restore", file.toString(), "--data-dir", dataDir.toString());
+
+        assertThat(refused.exitCode()).isOne();
+        assertThat(refused.err()).contains("--revocations-from", "--accept-lost-revocations");
+        assertThat(dataDir).doesNotExist();
+    }
+
+    @Test
+    void aRestoreKeepsTheRevocationsAndEndedAgentKeysOfANewerBackup() {
+        Path monday = directory.resolve("monday.backup");
+        Path friday = directory.resolve("friday.backup");
+        String time = "2026-03-02T02:00:00Z";
+        put(RevocationList.KEY, data(RevocationList.KEY, "node.a", time));
+        registerAgent("alpha", "leaked");
+        registerAgent("beta", "kept");
+        createBackup(monday);
+        put(RevocationList.KEY, data(RevocationList.KEY, "node.b", time));
+        put(RevocationList.VOLUME_AGENTS_KEY, data(RevocationList.VOLUME_AGENTS_KEY, "beta", time));
+        registerAgent("alpha", "new");
+        put(key(OBJECT_COUNT), content());
+        createBackup(friday);
+        Path dataDir = directory.resolve("home");
+
+        assertThat(restore(friday, monday, dataDir).err()).contains("is older than");
+        assertThat(restore(monday, friday, dataDir).err()).isEmpty();
+
+        try (ControlNode node = startSingleNode(dataDir.resolve("raft"))) {
+            Function<ResourceKey, Optional<Document>> restored =
+                    key ->
+                            node.store()
+                                    .get(key, ReadConsistency.LINEARIZABLE)
+                                    .map(StoredObject::content);
+            assertThat(RevocationList.of(restored.apply(RevocationList.KEY)).entries())
+                    .containsOnlyKeys(
+                            "node.a",
+                            "node.b",
+                            RevocationList.Subject.key("leaked".getBytes(UTF_8), "").id());
+            assertThat(
+                            restored.apply(RevocationList.VOLUME_AGENTS_KEY)
+                                    .orElseThrow()
+                                    .textMap("data"))
+                    .isEqualTo(Map.of("beta", time));
+            assertThat(restored.apply(key(OBJECT_COUNT))).isEmpty();
+        }
+    }
+
+    private static CommandResult restore(Path file, Path revocations, Path dataDir) {
+        return run(
+                "backup",
+                "restore",
+                file.toString(),
+                "--revocations-from=" + revocations,
+                "--data-dir=" + dataDir,
+                "--set=node.name=node-1");
+    }
+
+    private void registerAgent(String member, String publicKey) {
+        var key = new ResourceKey(ResourceType.SECRETS, Namespace.SYSTEM, member);
+        String encoded = Base64.getEncoder().encodeToString(publicKey.getBytes(UTF_8));
+        put(key, SecretData.create(key, Map.of(JoinToken.AGENT_KEY, encoded)));
+    }
+
+    private static Document data(ResourceKey configMap, String key, String value) {
+        return Document.wrap(ObjectSkeleton.of("v1", "ConfigMap", configMap))
+                .edit(root -> root.putObject("data").put(key, value));
+    }
+
+    private void put(ResourceKey key, Document content) {
+        ResourceStore store = cluster.nodes().getFirst().store();
+        store.write(Write.createOrUpdate(key, content, store.get(key, ReadConsistency.LOCAL)));
     }
 
     @Test

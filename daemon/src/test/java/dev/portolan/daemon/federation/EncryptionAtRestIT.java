@@ -103,11 +103,13 @@ class EncryptionAtRestIT {
     private void assertRestoresOnlyWith(Path keys, String keyId, Path backup) throws IOException {
         Path settings = ConfiguredNode.writeSettings(directory.resolve("restored"), "");
         Path restoredKeys = settings.resolveSibling(KEY_FILE);
-        assertThat(ConfiguredNode.run("backup", "restore", backup, "--config", settings).output())
+        Object[] restore = {
+            "backup", "restore", backup, "--revocations-from", backup, "--config", settings
+        };
+        assertThat(ConfiguredNode.run(restore).output())
                 .contains("needs the encryption key " + keyId, restoredKeys + " does not exist");
         PrivateFiles.write(restoredKeys, Files.readString(keys));
-        assertThat(ConfiguredNode.run("backup", "restore", backup, "--config", settings).exitCode())
-                .isZero();
+        assertThat(ConfiguredNode.run(restore).exitCode()).isZero();
 
         PrivateFiles.write(restoredKeys, SecretKeyset.generate().toJson());
         assertThatThrownBy(() -> start(settings)).hasMessageContainingAll(keyId, "holds only");

@@ -75,7 +75,9 @@ class EngineMigrationIT {
 
         for (int step = 1; step < ROUTE.size(); step++) {
             Path settings = writeSettings(data, step);
-            Object[] restore = {"backup", "restore", backup, "--config", settings};
+            Object[] restore = {
+                "backup", "restore", backup, "--revocations-from", backup, "--config", settings
+            };
             assertThat(ConfiguredNode.run(restore).output())
                     .as("a restore over the old state")
                     .contains(data.resolve("raft") + " is not empty");
