@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -201,8 +202,30 @@ public final class ConversionWebhook {
                 throw new IOException("the label " + label + " in the response is invalid");
             }
         }
+        requireValidAnnotations(
+                original.at("metadata", "annotations"), answer.at("/metadata/annotations"));
         var _ = Pruning.prune(Objects.requireNonNull(schemas.get(apiVersion)), converted);
         return Document.wrap(converted);
+    }
+
+    private static void requireValidAnnotations(JsonNode before, JsonNode after)
+            throws IOException {
+        if (after.equals(before)) {
+            return;
+        }
+        long bytes = 0;
+        for (Map.Entry<String, JsonNode> annotation : after.properties()) {
+            String key = annotation.getKey();
+            if (!before.has(key) && !LabelSyntax.isKey(key.toLowerCase(Locale.ROOT))) {
+                throw new IOException("the annotation " + key + " in the response is invalid");
+            }
+            bytes += key.length() + annotation.getValue().asText().length();
+        }
+        if (bytes > LabelSyntax.MAX_ANNOTATIONS_BYTES) {
+            throw new IOException(
+                    "the annotations in the response have more than %d bytes"
+                            .formatted(LabelSyntax.MAX_ANNOTATIONS_BYTES));
+        }
     }
 
     /** These entries can delete or keep an object, and some need a permission of their writer. */

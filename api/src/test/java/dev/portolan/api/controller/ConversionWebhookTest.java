@@ -139,7 +139,13 @@ class ConversionWebhookTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"forget, loses .spec.size", "control, portolan.dev/suspend", "syntax, is invalid"})
+    @CsvSource({
+        "forget, loses .spec.size",
+        "control, portolan.dev/suspend",
+        "syntax, is invalid",
+        "annotation, is invalid",
+        "bulk, more than 262144 bytes"
+    })
     void aFaultyConversionDoesNotReplaceAStoredObject(String fault, String message) {
         var key = new ResourceKey(GadgetConversion.TYPE, Namespace.of("default"), "a");
         put(

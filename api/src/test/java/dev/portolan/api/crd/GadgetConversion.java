@@ -61,6 +61,9 @@ public final class GadgetConversion {
                 case "label" -> object.withObject("/metadata/labels").put("converted", "yes");
                 case "number" -> object.withObject("/metadata/labels").put("converted", 1);
                 case "syntax" -> object.withObject("/metadata/labels").put("a b", "c");
+                case "annotation" -> object.withObject("/metadata/annotations").put("a b", "c");
+                case "bulk" ->
+                        object.withObject("/metadata/annotations").put("a", "b".repeat(256 * 1024));
                 case "control" ->
                         object.withObject("/metadata/annotations")
                                 .put("portolan.dev/suspend", "true");

@@ -7,6 +7,9 @@ import java.util.regex.Pattern;
  * values are unrestricted.
  */
 public final class LabelSyntax {
+    /** The limit on the keys and values of an object's annotations together. */
+    public static final int MAX_ANNOTATIONS_BYTES = 256 * 1024;
+
     private static final int MAX_PREFIX_LENGTH = 253;
     private static final int MAX_KEY_LENGTH = MAX_PREFIX_LENGTH + 1 + 63;
     private static final Pattern KEY =

@@ -17,7 +17,6 @@ import java.util.Set;
 /** The validator of an object's name, labels and annotations. */
 final class MetadataValidator {
     private static final int MAX_RBAC_NAME_LENGTH = 1024;
-    private static final int MAX_ANNOTATIONS_BYTES = 256 * 1024;
 
     /** Types whose names appear in DNS names or label values, and must therefore be DNS labels. */
     private static final Set<ResourceType> DNS_LABEL_NAMED_TYPES =
@@ -102,12 +101,14 @@ final class MetadataValidator {
                                         + ": must be a string; put it in quotes"));
             }
         }
-        if (bytes > MAX_ANNOTATIONS_BYTES) {
+        if (bytes > LabelSyntax.MAX_ANNOTATIONS_BYTES) {
             causes.add(
                     new StatusCause(
                             "FieldValueTooLong",
                             "metadata." + field,
-                            "Too long: must have at most " + MAX_ANNOTATIONS_BYTES + " bytes"));
+                            "Too long: must have at most "
+                                    + LabelSyntax.MAX_ANNOTATIONS_BYTES
+                                    + " bytes"));
         }
     }
 
