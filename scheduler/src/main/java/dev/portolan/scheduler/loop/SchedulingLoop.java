@@ -70,6 +70,7 @@ public final class SchedulingLoop {
     private final WorkloadSelector selector = new WorkloadSelector(cache, workloads, skipped);
     private final QuotaStatusReporter quotaReporter = new QuotaStatusReporter();
     private final ExpiringObjects expiring = new ExpiringObjects(cache);
+    private final EvictionDeadlines deadlines = new EvictionDeadlines(cache);
     private final RetryQueue retries = new RetryQueue();
     private final BatchScheduler scheduler;
     private final Predicate<Namespace> isScheduled;
@@ -104,7 +105,6 @@ public final class SchedulingLoop {
             workQueue.onCapacityFreed();
         }
         PolicyMatcher matcher = cache.matcher();
-        EvictionDeadlines deadlines = new EvictionDeadlines(cache);
         workQueue.addAll(deadlines.expiredBetween(lastStepAt, now));
         workQueue.addAll(scheduler.pollExpired(now));
         lastStepAt = now;
@@ -143,7 +143,7 @@ public final class SchedulingLoop {
             case SchedulingInput.Changed changed -> changed.events().forEach(this::onEvent);
             case SchedulingInput.LeadershipChanged leadership -> {
                 term = leadership.term();
-                selector.onPolicyChanged();
+                selector.recheckPolicies();
                 quotaReporter.markDirty();
                 inFlight.clear();
                 workloads.pluginResponses().abandonCalls();
@@ -182,6 +182,7 @@ public final class SchedulingLoop {
         cache.placements().keySet().stream()
                 .filter(key -> !isScheduled.test(key.namespace()))
                 .forEach(workloads::tryLoad);
+        deadlines.reset();
         workQueue.reset();
     }
 
@@ -192,12 +193,16 @@ public final class SchedulingLoop {
         ResourceKey key = event.object().key();
         workloads.trackTemplate(event.object());
         expiring.track(key);
+        deadlines.onEvent(event);
         quotaReporter.onObjectChanged(key.type());
         WatchEventClassifier.Scope scope = workQueue.onEvent(event);
         if (scope == WatchEventClassifier.Scope.EVERYTHING
-                || scope == WatchEventClassifier.Scope.NAMESPACE
                 || scope == WatchEventClassifier.Scope.CLUSTER_JOINED) {
-            selector.onPolicyChanged();
+            selector.recheckPolicies();
+        } else if (scope == WatchEventClassifier.Scope.NAMESPACE
+                && ClusterCache.isPolicy(key.type())
+                && term.isPresent()) {
+            selector.recheckPolicy(key);
         }
         if (event.type() == WatchEvent.Type.DELETED) {
             forgetOnFollower(

@@ -66,10 +66,15 @@ final class WorkloadSelector {
 
     void clear() {
         unselectedReporter.clear();
+        policyReporter.markDirty();
     }
 
-    void onPolicyChanged() {
+    void recheckPolicies() {
         policyReporter.markDirty();
+    }
+
+    void recheckPolicy(ResourceKey policy) {
+        policyReporter.markDirty(policy);
     }
 
     Batch select(List<ResourceKey> placements, PolicyMatcher matcher, Instant now) {

@@ -26,6 +26,8 @@ import dev.portolan.scheduler.loop.step.SchedulingEffect;
 import dev.portolan.scheduler.loop.step.SchedulingInput;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.util.List;
@@ -118,6 +120,43 @@ final class SchedulingLoopTest {
         assertThat(harness.findPlacement("web-deployment").orElseThrow().status().history())
                 .extracting(Placement.Decision::reason)
                 .containsExactly("goes to lon", "goes to fra");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aTolerationThatIsEditedDuringAnOutageApplies(boolean isClusterScoped) {
+        PolicyFixture policy =
+                (isClusterScoped ? aClusterPolicy("all") : aPolicy("all"))
+                        .selecting("apps/v1", "Deployment");
+        harness.with(aCluster("fra"), aCluster("lon")).with(policy);
+        harness.apply(deployment("web", 3, "500m"));
+        harness.with(aCluster("fra").notReadySince(harness.now()));
+
+        harness.with(policy.tolerating(Taint.UNREACHABLE, Taint.Effect.NoExecute, 7));
+
+        harness.advanceTime(Duration.ofSeconds(6));
+        assertThat(harness.replicasByCluster("web-deployment")).isEqualTo(Map.of("fra", 3));
+        harness.advanceTime(Duration.ofSeconds(1));
+        assertThat(harness.replicasByCluster("web-deployment")).isEqualTo(Map.of("lon", 3));
+    }
+
+    @Test
+    void anEditOfOnePolicyRechecksNoOther() {
+        PolicyFixture edited = aPolicy("edited").selecting("v1", "Secret");
+        PolicyFixture other = aPolicy("other").selecting("v1", "Secret");
+        harness.with(aCluster("fra")).with(edited).with(other).advanceTime(SETTLE_TIME);
+        // A recheck would restore the status that this removes.
+        harness.with(other).advanceTime(SETTLE_TIME);
+
+        harness.with(edited.withPriority(1)).advanceTime(SETTLE_TIME);
+
+        assertThat(List.of("edited", "other"))
+                .filteredOn(name ->
+                        harness.stored("PlacementPolicy", name)
+                                .orElseThrow()
+                                .content()
+                                .has("status", "conditions"))
+                .containsExactly("edited");
     }
 
     @Test

@@ -341,7 +341,7 @@ final class TenantIsolationTest {
         assertThat(queue.hasReady(Set.of(key("a", "2")))).isFalse();
     }
 
-    /** Every step computes the deadlines, so a tenant's selectors must play no part in them. */
+    /** Deadlines are computed outside the fair queue, so selectors must play no part in them. */
     @Test
     void evictionDeadlinesNeedNoTemplateToMatchSelectorsAgainst() {
         harness.with(aCluster("fra").notReadySince(harness.now()));

@@ -56,7 +56,6 @@ public final class ClusterCache {
     private final Map<ClusterName, MemberCluster> members = new TreeMap<>();
     private final Map<ResourceKey, Placement> placements = new TreeMap<>();
     private final Set<ResourceKey> unplaced = new TreeSet<>();
-    private final Map<ResourceKey, Placement> withBlockedPods = new TreeMap<>();
     private final Map<ResourceKey, PlacementPolicy> policies = new TreeMap<>();
     private final TreeMap<ResourceKey, PlacementQuota> quotas = new TreeMap<>();
     private final TreeMap<ResourceKey, ProtectedApplication> applications = new TreeMap<>();
@@ -92,7 +91,6 @@ public final class ClusterCache {
         adoptable.clear();
         placements.clear();
         unplaced.clear();
-        withBlockedPods.clear();
         policies.clear();
         permissions.clear();
         quotas.clear();
@@ -200,10 +198,6 @@ public final class ClusterCache {
         if (placement.status().unplaced() > 0) {
             unplaced.add(key);
         }
-        if (placement.status().clusters().stream()
-                .anyMatch(report -> report.pending() > 0 || report.refusal().isPresent())) {
-            withBlockedPods.put(key, placement);
-        }
     }
 
     private void remove(ResourceKey key) {
@@ -217,7 +211,6 @@ public final class ClusterCache {
         }
         placements.remove(key);
         unplaced.remove(key);
-        withBlockedPods.remove(key);
         permissions.removePolicy(key);
         quotas.remove(key);
         applications.remove(key);
@@ -290,11 +283,6 @@ public final class ClusterCache {
     /** Returns the keys of the placements that have unplaced replicas. */
     public Set<ResourceKey> unplaced() {
         return unplaced;
-    }
-
-    /** Returns the placements whose pods a member keeps pending or refuses to create. */
-    public Collection<Placement> withBlockedPods() {
-        return withBlockedPods.values();
     }
 
     public Optional<Placement> placement(ResourceKey key) {

@@ -139,7 +139,8 @@ public final class WorkQueue {
                 capacityFreed |= WatchEventClassifier.mayFreeCapacity(event);
             }
             case APPLICATION ->
-                    placementProtectedBy(key).ifPresentOrElse(queue::add, this::addEverything);
+                    placementProtectedBy(key)
+                            .ifPresentOrElse(queue::add, () -> addNamespace(key.namespace()));
             case ROLLOUT -> queue.add(Rollout.placementKey(key));
             case UNPLACED -> capacityFreed = true;
             case QUOTA ->

@@ -61,10 +61,16 @@ public final class PolicyStatusReporter {
         scheduleReport(now);
     }
 
-    /** Requests a report because a policy may have been added or changed. */
+    /** Requests a report of all policies. */
     public void markDirty() {
         dirty = true;
         reportsAll = true;
+    }
+
+    /** Requests a report of one policy, which was added or changed. */
+    public void markDirty(ResourceKey policy) {
+        dirty = true;
+        outdated.add(policy);
     }
 
     private void scheduleReport(Instant now) {

@@ -108,6 +108,19 @@ final class WorkQueueCostTest {
                 .containsExactly("old1-deployment", "old2-deployment");
     }
 
+    @Test
+    void aDeletedApplicationQueuesOnlyItsNamespace() {
+        var key =
+                new ResourceKey(ResourceType.PROTECTED_APPLICATIONS, new Namespace("other"), "db");
+        var deleted = new StoredObject(key, new Revision(1), new Revision(1), Document.empty());
+
+        queue.onEvent(
+                new WatchEvent(
+                        WatchEvent.Type.DELETED, deleted.revision(), deleted, Optional.empty()));
+
+        assertThat(queue.poll(ADDED)).noneMatch(queued -> queued.name().startsWith("old"));
+    }
+
     private static Document clusterOverrideOf(String name) {
         return overridePolicy(cpuOverride("lon", "2"))
                 .edit(root -> {
