@@ -40,7 +40,7 @@ record LaterRevocations(Backup newer, SecretCipher cipher) {
         if (state.revision().isAfter(newer.state().revision())) {
             throw new ClientException(
                     "the backup in --revocations-from is older than the one to restore: it has"
-                        + " revision "
+                            + " revision "
                             + newer.state().revision()
                             + ", and needs at least "
                             + state.revision());

@@ -27,7 +27,7 @@ class PermissionIndexTest {
     private static final int TENANTS = 20;
     private static final String PLACE =
             "'rules': [{'apiGroups': ['portolan.dev'], 'resources': ['memberclusters'], 'verbs':"
-                + " ['place']}]";
+                    + " ['place']}]";
     private static final String READ =
             "'rules': [{'apiGroups': [''], 'resources': ['pods'], 'verbs': ['get']}]";
 

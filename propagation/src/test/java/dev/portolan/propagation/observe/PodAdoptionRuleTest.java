@@ -28,7 +28,7 @@ class PodAdoptionRuleTest {
     private static final Document WEB =
             json(
                     "{'metadata': {'namespace': 'shop', 'name': 'web-1'}, 'spec': {'selector':"
-                        + " {'matchLabels': {'app': 'web'}}}}");
+                            + " {'matchLabels': {'app': 'web'}}}}");
 
     private int requests;
 
