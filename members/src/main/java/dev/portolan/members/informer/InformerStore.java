@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -29,7 +29,7 @@ final class InformerStore extends NameOnlyItemStore {
 
     private final InformerCacheBudget budget;
     private final Function<GenericKubernetesResource, Optional<Document>> reducer;
-    private final BooleanSupplier isListing;
+    private final Supplier<String> syncedVersion;
     private final Runnable onChange;
     private volatile PersistentMap<ResourceKey, Document> objects = PersistentMap.empty();
     private volatile boolean overflowed;
@@ -37,18 +37,23 @@ final class InformerStore extends NameOnlyItemStore {
     // guarded by this
     private boolean closed;
     private long listedKeyBytes;
+    private String listedAfter = "";
 
+    /**
+     * @param syncedVersion returns the resourceVersion of the informer's last complete list or
+     *     watch event; empty before the first
+     */
     InformerStore(
             ResourceType type,
             InformerCacheBudget budget,
             Function<GenericKubernetesResource, Optional<Document>> reducer,
-            BooleanSupplier isListing,
+            Supplier<String> syncedVersion,
             Runnable onChange) {
         super(type);
         this.onChange = onChange;
         this.budget = budget;
         this.reducer = reducer;
-        this.isListing = isListing;
+        this.syncedVersion = syncedVersion;
     }
 
     /** Returns the current version. */
@@ -79,9 +84,13 @@ final class InformerStore extends NameOnlyItemStore {
 
     private synchronized void store(String key, GenericKubernetesResource object) {
         // Until a list ends, the informer holds its keys, also those of objects that are dropped
-        // here.
-        listedKeyBytes =
-                isListing.getAsBoolean() ? listedKeyBytes + BYTES_PER_LISTED_KEY + key.length() : 0;
+        // here. Only the objects of a list arrive without a change of the synced version.
+        String version = syncedVersion.get();
+        if (!version.equals(listedAfter)) {
+            listedAfter = version;
+            listedKeyBytes = 0;
+        }
+        listedKeyBytes += BYTES_PER_LISTED_KEY + key.length();
         if (listedKeyBytes > budget.maxBytes()) {
             overflowed = true;
         }

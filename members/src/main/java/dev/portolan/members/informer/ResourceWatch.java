@@ -18,6 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -109,7 +110,8 @@ public final class ResourceWatch {
                         type,
                         budget,
                         object -> scope.reducer().apply(DocumentSerialization.documentOf(object)),
-                        () -> !informer.isWatching(),
+                        // Not isWatching(), which throws if the first event overtakes its request.
+                        () -> Objects.requireNonNullElse(informer.lastSyncResourceVersion(), ""),
                         this::changed);
         informer.removeNamespaceIndex().itemStore(store);
     }

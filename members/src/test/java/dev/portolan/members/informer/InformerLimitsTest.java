@@ -43,6 +43,28 @@ import java.util.stream.Stream;
  * the member is relisted.
  */
 class InformerLimitsTest {
+    private final AtomicInteger versions = new AtomicInteger();
+
+    @Test
+    void theKeysOfOneListCountUntilItEnds() {
+        var store =
+                new InformerStore(
+                        ResourceType.PODS,
+                        new InformerCacheBudget(50_000, new FleetCacheUsage()),
+                        _ -> Optional.empty(),
+                        versions::toString,
+                        () -> {});
+        var pod = new GenericKubernetesResource();
+
+        for (int list = 0; list < 3; list++) {
+            IntStream.range(0, 400).forEach(i -> store.put("shop/" + i, pod));
+            versions.incrementAndGet();
+        }
+        assertThat(store.hasOverflowed()).isFalse();
+
+        IntStream.range(0, 1_000).forEach(i -> store.put("shop/" + i, pod));
+        assertThat(store.hasOverflowed()).isTrue();
+    }
 
     @Test
     void oneNamespaceCannotFillAMembersCache() {
@@ -52,7 +74,7 @@ class InformerLimitsTest {
                         ResourceType.PODS,
                         budget,
                         _ -> Optional.of(Document.empty()),
-                        () -> false,
+                        this::nextVersion,
                         () -> {});
         var pod = new GenericKubernetesResource();
 
@@ -88,7 +110,7 @@ class InformerLimitsTest {
                                         ResourceType.PODS,
                                         budget,
                                         _ -> Optional.of(Document.empty()),
-                                        () -> false,
+                                        this::nextVersion,
                                         () -> {}))
                         .toList();
 
@@ -255,7 +277,7 @@ class InformerLimitsTest {
                         ResourceType.PODS,
                         budget,
                         pod -> reducer.apply(Json.document(pod.getAdditionalProperties())),
-                        () -> false,
+                        this::nextVersion,
                         () -> {});
         var started = new GenericKubernetesResource();
         started.setAdditionalProperty("status", "started");
@@ -269,6 +291,11 @@ class InformerLimitsTest {
         assertThat(store.objects())
                 .containsKeys(
                         key(ResourceType.PODS, "noisy-0", 0), key(ResourceType.PODS, "shop", 0));
+    }
+
+    /** Returns the synced version of an informer that gets one watch event after another. */
+    private String nextVersion() {
+        return Integer.toString(versions.incrementAndGet());
     }
 
     private static ResourceKey key(ResourceType type, String namespace, int name) {
