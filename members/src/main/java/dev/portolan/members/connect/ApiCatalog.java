@@ -21,12 +21,15 @@ import java.util.TreeSet;
  * The resources that a member cluster's API server serves, according to API discovery.
  *
  * @param resources in discovery order; a group's preferred version comes first
+ * @param unavailableGroups the groups whose aggregated API server is down, so that their resources
+ *     may be missing
  */
-public record ApiCatalog(List<Resource> resources) {
-    public static final ApiCatalog EMPTY = new ApiCatalog(List.of());
+public record ApiCatalog(List<Resource> resources, Set<String> unavailableGroups) {
+    public static final ApiCatalog EMPTY = new ApiCatalog(List.of(), Set.of());
 
     public ApiCatalog {
         resources = List.copyOf(resources);
+        unavailableGroups = Set.copyOf(unavailableGroups);
     }
 
     /**

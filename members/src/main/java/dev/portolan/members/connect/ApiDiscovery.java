@@ -1,5 +1,6 @@
 package dev.portolan.members.connect;
 
+import java.util.concurrent.ConcurrentHashMap;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.model.cluster.ClusterName;
@@ -27,27 +28,32 @@ record ApiDiscovery(ClusterName member, MemberApi api, ApiCatalog cached) {
         Document core = getDiscoveryDocument("api", ApiCatalog.AGGREGATED_ACCEPT_HEADER);
         Document groups = getDiscoveryDocument("apis", ApiCatalog.AGGREGATED_ACCEPT_HEADER);
         List<ApiCatalog.Resource> resources = new ArrayList<>();
+        Set<String> unavailable = ConcurrentHashMap.newKeySet();
         if (ApiCatalog.isAggregated(core) && ApiCatalog.isAggregated(groups)) {
             resources.addAll(ApiCatalog.readAggregated(core));
             resources.addAll(ApiCatalog.readAggregated(groups));
+            groups.items("items").stream()
+                    .filter(group -> group.findValuesAsText("freshness").contains("Stale"))
+                    .forEach(group -> unavailable.add(group.at("/metadata/name").asText()));
         } else {
             resources.addAll(ApiCatalog.read(getDiscoveryDocument("api/v1", JSON)));
             groupVersions(getDiscoveryDocument("apis", JSON)).stream()
-                    .gather(Gatherers.mapConcurrent(CONCURRENT_GROUPS, this::discoverGroupVersion))
+                    .gather(Gatherers.mapConcurrent(CONCURRENT_GROUPS, version -> discoverGroupVersion(version, unavailable)))
                     .forEach(resources::addAll);
         }
-        return new ApiCatalog(resources);
+        return new ApiCatalog(resources, unavailable);
     }
 
     /**
      * Discovers one group version, and keeps its cached resources on failure. A broken aggregated
      * API, such as metrics-server, must not hide the other groups.
      */
-    private List<ApiCatalog.Resource> discoverGroupVersion(String version) {
+    private List<ApiCatalog.Resource> discoverGroupVersion(String version, Set<String> unavailable) {
         try {
             return ApiCatalog.read(getDiscoveryDocument("apis/" + version, JSON));
         } catch (MemberException e) {
             getDiscoveryDocument("api", JSON); // throws if the whole server is failing
+            unavailable.add(version.replaceFirst("/.*", ""));
             return cached.resources().stream()
                     .filter(resource -> resource.apiVersion().equals(version))
                     .toList();

@@ -56,8 +56,9 @@ public record NamespaceInspector(MemberConnection connection, Namespace namespac
      * @throws MemberException if a kind cannot be listed
      */
     public Optional<Occupant> findOccupant() {
+        ApiCatalog catalog = connection.discover();
         Optional<Occupant> found =
-                connection.discover().preferredVersions().values().stream()
+                catalog.preferredVersions().values().stream()
                         .filter(resource ->
                                 resource.namespaced()
                                         && !resource.type().equals(ResourceType.EVENTS)
@@ -69,8 +70,11 @@ public record NamespaceInspector(MemberConnection connection, Namespace namespac
                         .map(this::firstOf)
                         .flatMap(Optional::stream)
                         .findFirst();
-        if (found.isEmpty()) {
-            requireAllGroupsDiscovered();
+        for (String group : catalog.unavailableGroups()) {
+            if (found.isEmpty() && holdsData(group)) {
+                throw MemberException.refused(
+                        connection.member(), "the API group " + group + " is unavailable");
+            }
         }
         return found;
     }
@@ -105,20 +109,5 @@ public record NamespaceInspector(MemberConnection connection, Namespace namespac
             }
         }
         return Optional.empty();
-    }
-
-    /** Discovery omits the kinds of an aggregated API server that is down. */
-    private void requireAllGroupsDiscovered() {
-        MemberApi api = connection.api();
-        Document groups =
-                api.requireSuccess(
-                        "discover apis", api.get("apis", ApiCatalog.AGGREGATED_ACCEPT_HEADER));
-        for (JsonNode group : groups.items("items")) {
-            String name = group.at("/metadata/name").asText();
-            if (holdsData(name) && group.findValuesAsText("freshness").contains("Stale")) {
-                throw MemberException.refused(
-                        connection.member(), "the API group " + name + " is unavailable");
-            }
-        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.portolan.members.connect;
 
+import java.util.Set;
 import static dev.portolan.members.MemberTestManifests.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -75,7 +76,7 @@ class ApiCatalogTest {
         assertThat(ApiCatalog.isAggregated(core)).isTrue();
         List<ApiCatalog.Resource> parsed = new ArrayList<>(ApiCatalog.readAggregated(core));
         parsed.addAll(ApiCatalog.readAggregated(groups));
-        assertThat(new ApiCatalog(parsed)).isEqualTo(catalog);
+        assertThat(new ApiCatalog(parsed, Set.of())).isEqualTo(catalog);
     }
 
     private static ApiCatalog catalog() {
@@ -99,6 +100,6 @@ class ApiCatalogTest {
                                     """
                                             .formatted(version))));
         }
-        return new ApiCatalog(resources);
+        return new ApiCatalog(resources, Set.of());
     }
 }

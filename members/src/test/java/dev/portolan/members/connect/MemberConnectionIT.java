@@ -1,5 +1,8 @@
 package dev.portolan.members.connect;
 
+import dev.portolan.model.resource.Namespace;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -110,6 +113,27 @@ class MemberConnectionIT {
         assertThat(catalog.find(ResourceType.DEPLOYMENTS).orElseThrow().version()).isEqualTo("v1");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'kind': 'APIGroupList', 'groups': [{'versions': [{'groupVersion': '%s/v1'}]}]}",
+                "{'kind': 'APIGroupDiscoveryList', 'items': [{'metadata': {'name': '%s'}, 'versions': [{'freshness': 'Stale'}]}]}"
+            })
+    void aNamespaceIsNotFoundEmptyWhileAGroupWithDataIsUnavailable(String groups) {
+        documents.put("/api", "{'kind': 'APIGroupDiscoveryList'}");
+        documents.put("/api/v1", resourceList("v1", "bindings", "Binding"));
+        try (var connection = connect("http://127.0.0.1:" + server.getAddress().getPort())) {
+            var inspector = new NamespaceInspector(connection, Namespace.of("shop"));
+
+            documents.put("/apis", groups.formatted("metrics.k8s.io"));
+            assertThat(inspector.findOccupant()).isEmpty();
+
+            documents.put("/apis", groups.formatted("wardle.example.com"));
+            assertThatThrownBy(inspector::findOccupant)
+                    .hasMessageContaining("the API group wardle.example.com is unavailable");
+        }
+    }
+
     @Test
     void anImportDoesNotCreateItsNamespace() {
         documents.put("/api", "{'kind': 'APIVersions', 'versions': ['v1']}");
@@ -121,13 +145,8 @@ class MemberConnectionIT {
                         {"apiVersion": "v1", "kind": "Service",
                          "metadata": {"namespace": "gone", "name": "web", "labels": {"portolan.dev/derived": "import"}}}
                         """);
-        var client =
-                clients.open(
-                        "http://127.0.0.1:" + server.getAddress().getPort(),
-                        new MemberCredentials(
-                                Optional.empty(), Optional.of("token"), Optional.empty()));
 
-        try (var connection = new MemberConnection(new ClusterName("fra"), client, TIMEOUT)) {
+        try (var connection = connect("http://127.0.0.1:" + server.getAddress().getPort())) {
             assertThatThrownBy(() ->
                             connection.apply(
                                     derived, new Term(1), MemberConnection.WriteGuard.NONE))
@@ -173,13 +192,15 @@ class MemberConnectionIT {
     }
 
     private ApiCatalog discover(String url) {
-        var credentials =
-                new MemberCredentials(Optional.empty(), Optional.of("token"), Optional.empty());
-        try (var connection =
-                new MemberConnection(
-                        new ClusterName("fra"), clients.open(url, credentials), TIMEOUT)) {
+        try (var connection = connect(url)) {
             return connection.discover();
         }
+    }
+
+    private MemberConnection connect(String url) {
+        var credentials =
+                new MemberCredentials(Optional.empty(), Optional.of("token"), Optional.empty());
+        return new MemberConnection(new ClusterName("fra"), clients.open(url, credentials), TIMEOUT);
     }
 
     private static String resourceList(String version, String plural, String kind) {
