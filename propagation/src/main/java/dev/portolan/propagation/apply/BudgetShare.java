@@ -38,11 +38,7 @@ public final class BudgetShare {
         if (!key.type().equals(ResourceType.DISRUPTION_BUDGETS)
                 || desired.membersOf(key).size() < 2
                 || Autoscaler.isPerMember(manifest)
-                || !new DisruptionBudget(
-                                Optional.empty(),
-                                manifest.at("spec", MIN_AVAILABLE).asText(""),
-                                manifest.at("spec", MAX_UNAVAILABLE).asText(""))
-                        .isRelative()) {
+                || !DisruptionBudget.read(manifest).isRelative()) {
             return manifest;
         }
         return manifest.edit(root -> {

@@ -125,6 +125,7 @@ record BudgetReader(
                 view.health().acceptsWrites()
                         && snapshot.desired(key).isPresent()
                         && snapshot.controls().suspendedBy(key).isEmpty()
+                        && !snapshot.controls().isRevoked(key, view.member())
                         && !snapshot.controls().suspendedMembers().contains(view.member());
         // A duplicate may be a quorum of its own, so it also meets the budget by itself, as far as
         // a drain stays possible.
@@ -147,8 +148,7 @@ record BudgetReader(
         return views.size() > 1
                 && !workloads.isEmpty()
                 && spec.hasAmount()
-                && !content.text("metadata", "annotations", Autoscaler.PER_MEMBER_ANNOTATION)
-                        .equals("true")
+                && !Autoscaler.isPerMember(content)
                 && views.keySet().stream()
                         .allMatch(member ->
                                 BudgetShare.restore(manifestIn(member))

@@ -1,5 +1,6 @@
 package dev.portolan.propagation.copies;
 
+import dev.portolan.model.autoscale.Autoscaler;
 import static dev.portolan.members.MemberTestManifests.json;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 
@@ -251,6 +252,30 @@ class DisruptionBudgetTest {
 
         assertThat(holdersDuring(90)).containsAll(ALL);
         assertThat(ALL.stream().mapToInt(this::allowedIn).sum()).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anEditDoesNotReachAMemberThatThePolicyMayNoLongerUse(boolean isPerMember) {
+        deploy("Divide", 2, "'maxUnavailable': 3");
+        var policy = new ResourceKey(ResourceType.PLACEMENT_POLICIES, BUDGET.namespace(), "web");
+        update(
+                policy,
+                store.get(policy, ReadConsistency.LOCAL)
+                        .orElseThrow()
+                        .content()
+                        .edit(root -> root.withObject("/status/author").put("user", "edda")));
+
+        update(
+                BUDGET,
+                template()
+                        .edit(root -> {
+                            root.withObject("/spec").put("maxUnavailable", 0);
+                            root.withObject("/metadata/annotations")
+                                    .put(Autoscaler.PER_MEMBER_ANNOTATION, "" + isPerMember);
+                        }));
+
+        assertThat(ALL).map(this::allowedIn).containsOnly(1);
     }
 
     private void update(ResourceKey key, Document content) {
