@@ -85,15 +85,16 @@ final class StorageVersionMigrator implements Reconciler<ResourceKey> {
         if (object == null || kind == null || kind.conversionWebhook().isEmpty()) {
             return ReconcileResult.DONE;
         }
-        Document converted = VersionConversion.stored(kind, object.content());
-        if (converted.equals(object.content())) {
+        Document original = VersionConversion.asRead(kind, object.content());
+        Document converted = VersionConversion.stored(kind, original);
+        if (converted.equals(original)) {
             return ReconcileResult.DONE;
         }
         Optional<String> problem =
                 new JsonTreeLimits()
                         .check(converted.node())
                         .or(() ->
-                                lostInRoundTrip(kind, object.content(), converted)
+                                lostInRoundTrip(kind, original, converted)
                                         .map(path ->
                                                 "loses %s; correct the webhook or the schema, or update the object to accept the loss"
                                                         .formatted(path)));
@@ -109,20 +110,12 @@ final class StorageVersionMigrator implements Reconciler<ResourceKey> {
      */
     private static Optional<String> lostInRoundTrip(
             ServedKind kind, Document original, Document converted) {
-        StructuralSchema schema =
-                kind.applied().orElseThrow().definition().schemas().get(original.apiVersion());
-        if (schema == null) {
-            return Optional
-                    .empty(); // The definition has dropped the version, so there is no way back.
+        // There is no way back to a version that the definition has dropped.
+        if (!kind.applied().orElseThrow().definition().schemas().containsKey(original.apiVersion())) {
+            return Optional.empty();
         }
-        ObjectNode before = original.mutableCopy().without("status");
-        var _ = Pruning.prune(schema, before);
-        return firstLost(
-                before,
-                kind.conversionWebhook()
-                        .orElseThrow()
-                        .convert(converted, original.apiVersion())
-                        .node());
+        Document back = kind.conversionWebhook().orElseThrow().convert(converted, original.apiVersion());
+        return firstLost(original.mutableCopy().without("status"), VersionConversion.asRead(kind, back).node());
     }
 
     /** Typed webhooks omit zero values, and respell quantities and durations. Neither is a loss. */

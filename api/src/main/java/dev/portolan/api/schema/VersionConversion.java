@@ -58,13 +58,14 @@ public final class VersionConversion {
      * results.
      */
     public static List<StoredObject> throughWebhook(ServedKind kind, List<StoredObject> objects) {
-        UnaryOperator<Document> withDefaults =
-                stored ->
-                        Document.wrap(
-                                conform(kind.applied().orElseThrow(), stored.apiVersion(), stored));
         return kind.conversionWebhook()
-                .map(webhook -> webhook.convertAll(objects, kind.apiVersion(), withDefaults))
+                .map(webhook -> webhook.convertAll(objects, kind.apiVersion(), stored -> asRead(kind, stored)))
                 .orElse(objects);
+    }
+
+    /** Returns a stored object in its own version, pruned and defaulted by that schema as it is now. */
+    public static Document asRead(ServedKind kind, Document stored) {
+        return Document.wrap(conform(kind.applied().orElseThrow(), stored.apiVersion(), stored));
     }
 
     /** Returns an admitted object in the version in which it is stored. */

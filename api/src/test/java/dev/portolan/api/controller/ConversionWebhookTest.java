@@ -125,6 +125,25 @@ class ConversionWebhookTest {
     }
 
     @Test
+    void aMigrationKeepsTheDefaultsThatReadsShow() {
+        var key = new ResourceKey(GadgetConversion.TYPE, Namespace.of("default"), "a");
+        put(key, "{'apiVersion': 'convert.example.com/v1', 'kind': 'Gadget', 'spec': {}}");
+        api.expect(
+                200,
+                "root",
+                "PATCH",
+                CRD,
+                GadgetConversion.definition("v2", SERVICE)
+                        .replace("\"size\": {", "'size': {'default': 3, "));
+
+        api.store()
+                .write(new StorageVersionMigrator(api.store(), kinds::current).reconcile(key).writes());
+
+        Document stored = api.store().get(key, ReadConsistency.LOCAL).orElseThrow().content();
+        assertThat(stored.at("spec", "count").asInt()).isEqualTo(3);
+    }
+
+    @Test
     void anUnusableAnswerLeadsToTheNextMember() {
         api.expect(
                 200,
