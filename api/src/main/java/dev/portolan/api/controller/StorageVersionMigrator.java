@@ -1,13 +1,10 @@
 package dev.portolan.api.controller;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.schema.VersionConversion;
-import dev.portolan.api.schema.structural.Pruning;
-import dev.portolan.api.schema.structural.StructuralSchema;
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.model.patch.JsonTreeLimits;
@@ -111,11 +108,18 @@ final class StorageVersionMigrator implements Reconciler<ResourceKey> {
     private static Optional<String> lostInRoundTrip(
             ServedKind kind, Document original, Document converted) {
         // There is no way back to a version that the definition has dropped.
-        if (!kind.applied().orElseThrow().definition().schemas().containsKey(original.apiVersion())) {
+        if (!kind.applied()
+                .orElseThrow()
+                .definition()
+                .schemas()
+                .containsKey(original.apiVersion())) {
             return Optional.empty();
         }
-        Document back = kind.conversionWebhook().orElseThrow().convert(converted, original.apiVersion());
-        return firstLost(original.mutableCopy().without("status"), VersionConversion.asRead(kind, back).node());
+        Document back =
+                kind.conversionWebhook().orElseThrow().convert(converted, original.apiVersion());
+        return firstLost(
+                original.mutableCopy().without("status"),
+                VersionConversion.asRead(kind, back).node());
     }
 
     /** Typed webhooks omit zero values, and respell quantities and durations. Neither is a loss. */

@@ -11,7 +11,6 @@ import dev.portolan.model.resource.StoredObject;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /**
  * The conversion of a custom object between its stored and its served version. Under the strategy
@@ -59,11 +58,15 @@ public final class VersionConversion {
      */
     public static List<StoredObject> throughWebhook(ServedKind kind, List<StoredObject> objects) {
         return kind.conversionWebhook()
-                .map(webhook -> webhook.convertAll(objects, kind.apiVersion(), stored -> asRead(kind, stored)))
+                .map(webhook ->
+                        webhook.convertAll(
+                                objects, kind.apiVersion(), stored -> asRead(kind, stored)))
                 .orElse(objects);
     }
 
-    /** Returns a stored object in its own version, pruned and defaulted by that schema as it is now. */
+    /**
+     * Returns a stored object in its own version, pruned and defaulted by that schema as it is now.
+     */
     public static Document asRead(ServedKind kind, Document stored) {
         return Document.wrap(conform(kind.applied().orElseThrow(), stored.apiVersion(), stored));
     }

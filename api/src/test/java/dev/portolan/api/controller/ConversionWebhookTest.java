@@ -137,7 +137,10 @@ class ConversionWebhookTest {
                         .replace("\"size\": {", "'size': {'default': 3, "));
 
         api.store()
-                .write(new StorageVersionMigrator(api.store(), kinds::current).reconcile(key).writes());
+                .write(
+                        new StorageVersionMigrator(api.store(), kinds::current)
+                                .reconcile(key)
+                                .writes());
 
         Document stored = api.store().get(key, ReadConsistency.LOCAL).orElseThrow().content();
         assertThat(stored.at("spec", "count").asInt()).isEqualTo(3);

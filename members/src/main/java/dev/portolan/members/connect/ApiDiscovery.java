@@ -1,6 +1,5 @@
 package dev.portolan.members.connect;
 
-import java.util.concurrent.ConcurrentHashMap;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.model.cluster.ClusterName;
@@ -11,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Gatherers;
 
 /**
@@ -38,7 +38,10 @@ record ApiDiscovery(ClusterName member, MemberApi api, ApiCatalog cached) {
         } else {
             resources.addAll(ApiCatalog.read(getDiscoveryDocument("api/v1", JSON)));
             groupVersions(getDiscoveryDocument("apis", JSON)).stream()
-                    .gather(Gatherers.mapConcurrent(CONCURRENT_GROUPS, version -> discoverGroupVersion(version, unavailable)))
+                    .gather(
+                            Gatherers.mapConcurrent(
+                                    CONCURRENT_GROUPS,
+                                    version -> discoverGroupVersion(version, unavailable)))
                     .forEach(resources::addAll);
         }
         return new ApiCatalog(resources, unavailable);
@@ -48,7 +51,8 @@ record ApiDiscovery(ClusterName member, MemberApi api, ApiCatalog cached) {
      * Discovers one group version, and keeps its cached resources on failure. A broken aggregated
      * API, such as metrics-server, must not hide the other groups.
      */
-    private List<ApiCatalog.Resource> discoverGroupVersion(String version, Set<String> unavailable) {
+    private List<ApiCatalog.Resource> discoverGroupVersion(
+            String version, Set<String> unavailable) {
         try {
             return ApiCatalog.read(getDiscoveryDocument("apis/" + version, JSON));
         } catch (MemberException e) {

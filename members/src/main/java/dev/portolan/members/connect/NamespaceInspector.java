@@ -3,7 +3,6 @@ package dev.portolan.members.connect;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.model.cluster.MemberException;
-import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;

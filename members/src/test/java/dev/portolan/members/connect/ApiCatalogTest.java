@@ -1,6 +1,5 @@
 package dev.portolan.members.connect;
 
-import java.util.Set;
 import static dev.portolan.members.MemberTestManifests.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 class ApiCatalogTest {
     private final ApiCatalog catalog = catalog();

@@ -1,8 +1,5 @@
 package dev.portolan.members.connect;
 
-import dev.portolan.model.resource.Namespace;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,11 +9,14 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -117,7 +117,8 @@ class MemberConnectionIT {
     @ValueSource(
             strings = {
                 "{'kind': 'APIGroupList', 'groups': [{'versions': [{'groupVersion': '%s/v1'}]}]}",
-                "{'kind': 'APIGroupDiscoveryList', 'items': [{'metadata': {'name': '%s'}, 'versions': [{'freshness': 'Stale'}]}]}"
+                "{'kind': 'APIGroupDiscoveryList', 'items': [{'metadata': {'name': '%s'},"
+                        + " 'versions': [{'freshness': 'Stale'}]}]}"
             })
     void aNamespaceIsNotFoundEmptyWhileAGroupWithDataIsUnavailable(String groups) {
         documents.put("/api", "{'kind': 'APIGroupDiscoveryList'}");
@@ -200,7 +201,8 @@ class MemberConnectionIT {
     private MemberConnection connect(String url) {
         var credentials =
                 new MemberCredentials(Optional.empty(), Optional.of("token"), Optional.empty());
-        return new MemberConnection(new ClusterName("fra"), clients.open(url, credentials), TIMEOUT);
+        return new MemberConnection(
+                new ClusterName("fra"), clients.open(url, credentials), TIMEOUT);
     }
 
     private static String resourceList(String version, String plural, String kind) {

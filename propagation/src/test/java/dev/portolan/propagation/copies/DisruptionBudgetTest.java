@@ -1,6 +1,5 @@
 package dev.portolan.propagation.copies;
 
-import dev.portolan.model.autoscale.Autoscaler;
 import static dev.portolan.members.MemberTestManifests.json;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 
@@ -10,6 +9,7 @@ import com.google.common.collect.Maps;
 
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.autoscale.Autoscaler;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
