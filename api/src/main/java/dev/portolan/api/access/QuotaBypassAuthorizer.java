@@ -23,10 +23,6 @@ import java.util.TreeSet;
  */
 record QuotaBypassAuthorizer(
         RbacAuthorizer rbacAuthorizer, AdmissionCheck.ObjectLister objectLister) {
-
-    private static final ResourceType REPLICATION_CONTROLLERS =
-            new ResourceType("", "replicationcontrollers");
-
     void check(ObjectWrite write) {
         if (write.key().namespace().isNone() || !mayRunPods(write.type())) {
             return;
@@ -56,7 +52,7 @@ record QuotaBypassAuthorizer(
     private static boolean mayRunPods(ResourceType type) {
         return !type.group().isEmpty()
                 || type.equals(ResourceType.PODS)
-                || type.equals(REPLICATION_CONTROLLERS);
+                || type.equals(ResourceType.REPLICATION_CONTROLLERS);
     }
 
     private static Set<String> controls(ResourceType type, Document object) {
@@ -74,9 +70,6 @@ record QuotaBypassAuthorizer(
         }
         if (type.equals(ResourceType.AUTOSCALERS) && Autoscaler.isPerMember(object)) {
             controls.add("the annotation " + Autoscaler.PER_MEMBER_ANNOTATION);
-        }
-        if (type.equals(REPLICATION_CONTROLLERS)) {
-            controls.add("a ReplicationController");
         }
         if (type.equals(ResourceType.PLACEMENT_POLICIES)) {
             PropagationRule rule = PropagationRule.read(object);

@@ -135,15 +135,6 @@ final class QuotaBypassTest {
                 autoscalers + "/a",
                 "{'metadata':{'annotations':{'%s':'true'}}}"
                         .formatted(Autoscaler.PER_MEMBER_ANNOTATION));
-        assertThat(
-                        api.expect(
-                                        403,
-                                        "edda",
-                                        "POST",
-                                        "/api/v1/namespaces/default/replicationcontrollers",
-                                        "{'metadata':{'name':'r'},'spec':{'template':{'metadata':{'labels':{'a':'b'}},'spec':{'containers':[{'name':'c','image':'i'}]}}}}")
-                                .text("message"))
-                .contains("bypass");
     }
 
     @Test

@@ -16,7 +16,7 @@ rules:
   # Propagation
   - {apiGroups: [""], resources: [namespaces], verbs: [get, list, watch, create, patch, delete]}
   - apiGroups: [""]
-    resources: [pods, configmaps, secrets, services, serviceaccounts, persistentvolumeclaims, persistentvolumes]
+    resources: [pods, replicationcontrollers, configmaps, secrets, services, serviceaccounts, persistentvolumeclaims, persistentvolumes]
     verbs: [get, list, watch, create, patch, delete]
   - {apiGroups: [apps], resources: [deployments, statefulsets, daemonsets, replicasets], verbs: [get, list, watch, create, patch, delete]}
   - {apiGroups: [batch], resources: [jobs, cronjobs], verbs: [get, list, watch, create, patch, delete]}

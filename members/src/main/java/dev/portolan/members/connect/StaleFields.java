@@ -42,7 +42,11 @@ final class StaleFields {
         this.live = live;
         AppliedField spec = AppliedField.root(manifest.node(), live).field("spec");
         switch (ResourceType.groupOf(manifest.apiVersion()) + "/" + manifest.kind()) {
-            case "apps/Deployment", "apps/StatefulSet", "apps/DaemonSet", "apps/ReplicaSet" -> {
+            case "apps/Deployment",
+                    "apps/StatefulSet",
+                    "apps/DaemonSet",
+                    "apps/ReplicaSet",
+                    "/ReplicationController" -> {
                 checkStrategy(spec.field("strategy"));
                 checkStrategy(spec.field("updateStrategy"));
                 checkPodTemplate(spec);

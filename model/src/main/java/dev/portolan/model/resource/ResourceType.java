@@ -30,6 +30,8 @@ public record ResourceType(String group, String plural) implements Comparable<Re
     public static final ResourceType STATEFUL_SETS = new ResourceType("apps", "statefulsets");
     public static final ResourceType DAEMON_SETS = new ResourceType("apps", "daemonsets");
     public static final ResourceType REPLICA_SETS = new ResourceType("apps", "replicasets");
+    public static final ResourceType REPLICATION_CONTROLLERS =
+            new ResourceType("", "replicationcontrollers");
     public static final ResourceType CONTROLLER_REVISIONS =
             new ResourceType("apps", "controllerrevisions");
     public static final ResourceType JOBS = new ResourceType("batch", "jobs");

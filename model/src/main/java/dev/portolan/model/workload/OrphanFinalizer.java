@@ -21,6 +21,7 @@ public final class OrphanFinalizer {
                     ResourceType.STATEFUL_SETS,
                     ResourceType.DAEMON_SETS,
                     ResourceType.REPLICA_SETS,
+                    ResourceType.REPLICATION_CONTROLLERS,
                     ResourceType.JOBS,
                     ResourceType.CRON_JOBS);
 

@@ -20,6 +20,10 @@ public final class PodTemplatePaths {
                     new Kind(ResourceType.STATEFUL_SETS, "StatefulSet", TEMPLATE),
                     new Kind(ResourceType.DAEMON_SETS, "DaemonSet", TEMPLATE),
                     new Kind(ResourceType.REPLICA_SETS, "ReplicaSet", TEMPLATE),
+                    new Kind(
+                            ResourceType.REPLICATION_CONTROLLERS,
+                            "ReplicationController",
+                            TEMPLATE),
                     new Kind(ResourceType.JOBS, "Job", TEMPLATE),
                     new Kind(
                             ResourceType.CRON_JOBS,

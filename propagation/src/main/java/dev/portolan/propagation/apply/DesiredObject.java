@@ -65,12 +65,17 @@ public record DesiredObject(
     public record CustomWorkload(WorkloadInterpreter interpreter, boolean mountsClaims) {}
 
     private static final Set<ResourceType> SCALABLE_TYPES =
-            Set.of(ResourceType.DEPLOYMENTS, ResourceType.STATEFUL_SETS, ResourceType.REPLICA_SETS);
+            Set.of(
+                    ResourceType.DEPLOYMENTS,
+                    ResourceType.STATEFUL_SETS,
+                    ResourceType.REPLICA_SETS,
+                    ResourceType.REPLICATION_CONTROLLERS);
     private static final Set<ResourceType> WORKLOAD_TYPES =
             Set.of(
                     ResourceType.DEPLOYMENTS,
                     ResourceType.STATEFUL_SETS,
                     ResourceType.REPLICA_SETS,
+                    ResourceType.REPLICATION_CONTROLLERS,
                     ResourceType.DAEMON_SETS,
                     ResourceType.JOBS,
                     ResourceType.PODS);

@@ -28,6 +28,7 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.CustomKind;
 import dev.portolan.model.workload.ServiceRef;
 import dev.portolan.propagation.ExportSettings;
+import dev.portolan.propagation.apply.DesiredObject;
 import dev.portolan.propagation.apply.DesiredState;
 
 import org.jspecify.annotations.Nullable;
@@ -361,7 +362,10 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                 Sets.union(
                         workloads,
                         Sets.union(context.appliedTypes(), context.desiredState().types()))) {
-            Map<String, String> labels = workloads.contains(type) ? Map.of() : federationSelector();
+            Map<String, String> labels =
+                    workloads.contains(type) || DesiredObject.isWorkload(type)
+                            ? Map.of()
+                            : federationSelector();
             if (kinds.containsKey(type) && !alwaysWatches(type)) {
                 watches.dropIfOutdated(type, labels);
             }

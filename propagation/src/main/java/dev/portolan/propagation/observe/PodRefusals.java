@@ -47,7 +47,9 @@ final class PodRefusals {
     Optional<WorkloadReport.Refused> find(
             ResourceType type, Document workload, List<Document> pods) {
         boolean lacksReplicas = pods.size() < workload.at("spec", "replicas").asInt(1);
-        if (type.equals(ResourceType.DEPLOYMENTS) || type.equals(ResourceType.REPLICA_SETS)) {
+        if (type.equals(ResourceType.DEPLOYMENTS)
+                || type.equals(ResourceType.REPLICA_SETS)
+                || type.equals(ResourceType.REPLICATION_CONTROLLERS)) {
             return trueConditions(workload)
                     .filter(condition -> condition.path("reason").asText().equals(FAILED_CREATE))
                     .findFirst()

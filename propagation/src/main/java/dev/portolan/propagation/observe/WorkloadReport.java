@@ -184,12 +184,14 @@ public record WorkloadReport(
                     ResourceType.DEPLOYMENTS,
                     ResourceType.STATEFUL_SETS,
                     ResourceType.REPLICA_SETS,
+                    ResourceType.REPLICATION_CONTROLLERS,
                     ResourceType.DAEMON_SETS);
 
     private static Counts counts(ResourceType type, Document live) {
         if (type.equals(ResourceType.DEPLOYMENTS)
                 || type.equals(ResourceType.STATEFUL_SETS)
-                || type.equals(ResourceType.REPLICA_SETS)) {
+                || type.equals(ResourceType.REPLICA_SETS)
+                || type.equals(ResourceType.REPLICATION_CONTROLLERS)) {
             return new Counts(
                     live.at("spec", "replicas").asInt(1),
                     statusCount(live, "replicas"),

@@ -137,6 +137,14 @@ final class RolloutStatusAggregator {
         if (rollout.sum(WorkloadReport::available) >= rollout.expectedReplicas()) {
             rollout.capReplicas(status);
         }
+        int labelled =
+                input.copies().values().stream()
+                        .mapToInt(copy -> copy.at("status", "fullyLabeledReplicas").asInt())
+                        .sum();
+        putCount(
+                status,
+                "fullyLabeledReplicas",
+                Math.min(labelled, status.path("replicas").asInt()));
         rollout.advanceObservedGeneration(status);
     }
 

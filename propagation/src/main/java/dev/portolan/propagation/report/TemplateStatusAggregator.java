@@ -39,6 +39,9 @@ final class TemplateStatusAggregator {
                                     ResourceType.REPLICA_SETS,
                                     RolloutStatusAggregator::aggregateReplicaSet),
                             Map.entry(
+                                    ResourceType.REPLICATION_CONTROLLERS,
+                                    RolloutStatusAggregator::aggregateReplicaSet),
+                            Map.entry(
                                     ResourceType.DAEMON_SETS,
                                     RolloutStatusAggregator::aggregateDaemonSet),
                             Map.entry(ResourceType.JOBS, BatchStatusAggregator::aggregateJob),
