@@ -25,6 +25,11 @@ import java.util.stream.Stream;
  */
 public final class ObjectReferences {
     /**
+     * The type of a Secret that a cluster fills with a token, or deletes if its account is missing.
+     */
+    public static final String TOKEN_TYPE = "kubernetes.io/service-account-token";
+
+    /**
      * The fields that name objects of one type. Each {@code *} stands for all children of a node.
      */
     private record ReferencePaths(ResourceType type, List<List<String>> paths) {}
@@ -107,7 +112,24 @@ public final class ObjectReferences {
                         keys.addAll(kindSpecificReferences(serviceAccount));
                     });
         }
+        Stream<Document> secrets =
+                keys.stream()
+                        .filter(key -> key.type().equals(ResourceType.SECRETS))
+                        .flatMap(key -> objects.apply(key).stream());
+        keys.addAll(
+                Stream.concat(Stream.of(object), secrets)
+                        .flatMap(secret -> accountOfToken(secret).stream())
+                        .toList());
         return keys;
+    }
+
+    /** Returns the ServiceAccount that a token Secret needs, unless every member has it. */
+    public static Optional<ResourceKey> accountOfToken(Document secret) {
+        return secret.optionalText("metadata", "annotations", "kubernetes.io/service-account.name")
+                .filter(name -> !name.isEmpty() && secret.text("type").equals(TOKEN_TYPE))
+                .map(name ->
+                        new ResourceKey(ResourceType.SERVICE_ACCOUNTS, secret.namespace(), name))
+                .filter(key -> !key.equals(DefaultServiceAccount.keyIn(key.namespace())));
     }
 
     /**

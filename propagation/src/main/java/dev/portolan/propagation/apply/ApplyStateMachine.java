@@ -10,6 +10,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.propagation.apply.CopyState.Failure;
 import dev.portolan.propagation.apply.CopyState.RecentWrite;
+import dev.portolan.propagation.apply.CopyState.Repairs;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -26,6 +27,15 @@ import java.util.stream.Stream;
  */
 public final class ApplyStateMachine {
     private static final Duration MAX_WATCH_LAG = Duration.ofSeconds(5);
+
+    /** After this many repairs in a series, each further one backs off. */
+    private static final int PROMPT_REPAIRS = 10;
+
+    /** The time without a repair that ends a series. */
+    private static final Duration REPAIR_GAP = Duration.ofSeconds(10);
+
+    private static final String CONTESTED =
+            "is changed or deleted in the member as soon as it is written, so its repairs back off";
 
     private final FederationUid federation;
     private final MembersOptions options;
@@ -107,6 +117,18 @@ public final class ApplyStateMachine {
         Optional<Failure> failure = state.failure().filter(_ -> plan.writes());
         String digest =
                 plan.apply().map(apply -> ManagedMetadata.contentDigest(apply.body())).orElse("");
+        Optional<Repairs> repairs = state.repairs().filter(last -> now.isBefore(last.endsAt()));
+        boolean watchLags =
+                state.recentWrite().filter(write -> !isShownBy(cached, write)).isPresent();
+        if (failure.isEmpty() && !watchLags && isRepair(plan, state, context)) {
+            int count = repairs.map(Repairs::count).orElse(0) + 1;
+            int excess = count - PROMPT_REPAIRS;
+            Instant due = excess > 0 ? now.plus(backoff(excess)) : now;
+            repairs = Optional.of(new Repairs(count, due.plus(REPAIR_GAP)));
+            failure =
+                    Optional.of(new Failure(excess, due, digest, CONTESTED))
+                            .filter(_ -> excess > 0);
+        }
         boolean backsOff =
                 failure.filter(last ->
                                 last.contentDigest().equals(digest) && now.isBefore(last.retryAt()))
@@ -119,8 +141,25 @@ public final class ApplyStateMachine {
                         plan.waiting(),
                         plan.finding(),
                         plan.holds(),
-                        autoscaler),
+                        autoscaler,
+                        repairs),
                 backsOff ? plan.withoutWrite() : plan);
+    }
+
+    /**
+     * Only a copy that existed has a drift baseline. Fencing is no repair, since it must not wait.
+     */
+    private static boolean isRepair(CopyPlan plan, CopyState before, ApplyContext context) {
+        return plan.apply()
+                .filter(apply ->
+                        apply.verb() == CopyPlan.Verb.APPLY
+                                && !SuspensionRule.isFencing(apply, context))
+                .map(apply ->
+                        apply.cached()
+                                .map(ManagedMetadata::contentDigest)
+                                .map(ManagedMetadata.contentDigest(apply.body())::equals)
+                                .orElse(before.driftBaseline().isPresent()))
+                .orElse(false);
     }
 
     private static boolean isShownBy(Optional<Document> cached, RecentWrite write) {
@@ -260,6 +299,7 @@ public final class ApplyStateMachine {
         return Stream.of(
                         state.failure().map(Failure::retryAt),
                         state.recentWrite().map(RecentWrite::expiresAt),
+                        state.repairs().map(Repairs::endsAt),
                         Optional.of(now.plus(options.resyncInterval())).filter(_ -> isUnsettled))
                 .flatMap(Optional::stream)
                 .min(Comparator.naturalOrder())

@@ -16,6 +16,7 @@ import java.util.Set;
  * @param recentWrite a write that the informer cache may not show yet
  * @param waiting the reason why a write is deferred
  * @param autoscaler the name of the autoscaler in the member that owns the replicas
+ * @param repairs the latest series of repairs
  */
 @RecordBuilder
 public record CopyState(
@@ -25,7 +26,8 @@ public record CopyState(
         Optional<String> waiting,
         Optional<ControlFinding> finding,
         Set<DependencyHold> holds,
-        Optional<String> autoscaler)
+        Optional<String> autoscaler,
+        Optional<Repairs> repairs)
         implements CopyStateBuilder.With {
     public static final CopyState EMPTY =
             new CopyState(
@@ -35,6 +37,7 @@ public record CopyState(
                     Optional.empty(),
                     Optional.empty(),
                     Set.of(),
+                    Optional.empty(),
                     Optional.empty());
 
     /**
@@ -56,6 +59,13 @@ public record CopyState(
      */
     public record RecentWrite(
             Optional<Document> live, Optional<Document> replaced, Instant expiresAt) {}
+
+    /**
+     * The writes that have undone a change or a deletion in the member, each soon after the last.
+     *
+     * @param endsAt the time after which a repair starts a new series
+     */
+    public record Repairs(int count, Instant endsAt) {}
 
     /** Returns the reason why a write has failed or is deferred. */
     public Optional<String> problem() {

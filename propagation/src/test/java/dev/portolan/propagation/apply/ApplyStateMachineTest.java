@@ -20,9 +20,11 @@ import dev.portolan.model.resource.ResourceType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -115,6 +117,29 @@ class ApplyStateMachineTest {
         CopyPlan.Apply repair = reconcile(0).orElseThrow();
         feed(new ApplyStateMachine.Applied(repair, manifest()), 0);
         assertThat(reconcile(100)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void repairsBackOffWhileTheMemberUndoesThem(boolean deletes) {
+        Document changed = manifest().edit(root -> root.withObject("/data").put("colour", "red"));
+        List<Long> writes = new ArrayList<>();
+        for (long millis = 0; millis < 300_000; millis += 100) {
+            Optional<CopyPlan.Apply> apply = reconcile(millis);
+            if (apply.isPresent()) {
+                writes.add(millis);
+                feed(new ApplyStateMachine.Applied(apply.get(), manifest()), millis);
+                liveObjects.put(SETTINGS, manifest());
+                assertThat(reconcile(millis)).isEmpty();
+                liveObjects.compute(SETTINGS, (_, _) -> deletes ? null : changed);
+            }
+        }
+
+        assertThat(writes).hasSizeBetween(12, 25).contains(1_000L);
+        assertThat(state.problem().orElseThrow()).contains("repairs back off");
+        liveObjects.put(SETTINGS, manifest());
+        reconcile(400_000);
+        assertThat(state.repairs()).isEmpty();
     }
 
     @Test

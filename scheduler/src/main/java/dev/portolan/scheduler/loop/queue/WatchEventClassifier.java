@@ -13,6 +13,7 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.workload.DefaultServiceAccount;
 import dev.portolan.model.workload.JobOutcome;
+import dev.portolan.model.workload.ObjectReferences;
 import dev.portolan.scheduler.loop.cache.AdoptableWorkloads;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
 import dev.portolan.scheduler.loop.view.OutgoingPods;
@@ -132,6 +133,10 @@ public final class WatchEventClassifier {
                 && (differs(event, "secrets")
                         || differs(event, "imagePullSecrets")
                         || changesDefaultAccount(event))) {
+            return Scope.DEPENDENTS;
+        }
+        if (type.equals(ResourceType.SECRETS)
+                && ObjectReferences.accountOfToken(event.object().content()).isPresent()) {
             return Scope.DEPENDENTS;
         }
         return PlaceableObjects.canBePlaced(event.object().key())

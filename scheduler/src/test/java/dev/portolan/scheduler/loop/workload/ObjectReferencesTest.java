@@ -52,6 +52,23 @@ class ObjectReferencesTest {
     }
 
     @Test
+    void followsATokenToItsServiceAccount() {
+        Document token =
+                json(
+                        "{'kind': 'Secret', 'type': 'kubernetes.io/service-account-token',"
+                            + " 'metadata': {'annotations': {'kubernetes.io/service-account.name':"
+                            + " 'robot'}}}");
+        Document job = job("'volumes': [{'secret': {'secretName': 'a'}}]");
+
+        assertThat(references(job, key -> Optional.of(token).filter(_ -> key.name().equals("a"))))
+                .map(Object::toString)
+                .containsExactly("secrets a", "serviceaccounts robot");
+        assertThat(references(token, _ -> Optional.empty()))
+                .map(Object::toString)
+                .containsExactly("serviceaccounts robot");
+    }
+
+    @Test
     void findsTheCertificateOfAnIngress() {
         Document ingress = json("{'kind': 'Ingress', 'spec': {'tls': [{'secretName': 'a'}]}}");
         assertThat(references(ingress, _ -> Optional.empty()))
