@@ -124,6 +124,23 @@ class PersistentDataIT {
         eventually(() -> assertThat(claimsOnGamma()).doesNotContain("data-books-0"));
     }
 
+    @Test
+    void aStoppedCopyFollowsAChangeToRetain() {
+        LabKubectl gamma = startOnGamma("notes", "Delete");
+        control.run("delete", "placementpolicy/notes");
+        awaitDeletion(gamma, "pod/notes-0");
+
+        control.apply(statefulSet("notes", "Retain"));
+        control.run("delete", "statefulset/notes");
+
+        awaitDeletion(gamma, "statefulset/notes");
+        assertThat(
+                        gamma.field(
+                                "pvc/data-notes-0",
+                                "{.metadata.ownerReferences}{.metadata.deletionTimestamp}"))
+                .isEmpty();
+    }
+
     /** Returns gamma once its MemberCluster lists the claim of a new StatefulSet. */
     private LabKubectl startOnGamma(String name, String whenDeleted) {
         placeOn("gamma", name);

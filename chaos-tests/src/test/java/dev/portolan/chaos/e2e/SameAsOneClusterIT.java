@@ -124,6 +124,35 @@ class SameAsOneClusterIT {
                             .contains("alpha", "data.key"));
             twins.run("patch secret/tls -p {\"data\":{\"other\":\"\"}}", "");
             twins.awaitSame("secret/tls");
+
+            twins.namespace().control().run("delete", "placementpolicy/all");
+            eventually(
+                    () -> assertThat(twins.namespace().events("tls", "NotApplied")).isNotEmpty());
+            twins.awaitSame("secret/tls");
+            twins.run("delete secret/tls", "");
+            twins.awaitSame("secret/tls");
+        }
+    }
+
+    @Test
+    void aMountedTokenBringsItsServiceAccount() {
+        try (var twins = TwinClusters.create(federation, "v1 Pod")) {
+            twins.apply(
+                    """
+                    ---
+                    {apiVersion: v1, kind: ServiceAccount, metadata: {name: robot}}
+                    ---
+                    {apiVersion: v1, kind: Pod, metadata: {name: web}, spec: {terminationGracePeriodSeconds: 0,
+                      volumes: [{name: v, secret: {secretName: token}}], containers: [{name: main, image: "busybox:1", command: [sleep, "9999"]}]}}
+                    ---
+                    {apiVersion: v1, kind: Secret, type: kubernetes.io/service-account-token,
+                      metadata: {name: token, annotations: {kubernetes.io/service-account.name: robot}}}
+                    """);
+
+            twins.inClusters(cluster ->
+                    eventually(() ->
+                            assertThat(cluster.field("secret/token", "{.data.token}"))
+                                    .isNotEmpty()));
         }
     }
 

@@ -4,7 +4,8 @@ import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -22,13 +23,14 @@ class ScaledClaimsIT {
                         {metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 10Mi}}}}]}}
                     """);
 
-    private final TestNamespace namespace;
+    private TestNamespace namespace;
 
-    ScaledClaimsIT(LabFederation federation) {
+    @BeforeEach
+    void createNamespace(LabFederation federation) {
         namespace = TestNamespace.create(federation, "scaled");
     }
 
-    @AfterAll
+    @AfterEach
     void deleteNamespace() {
         namespace.delete();
     }
@@ -52,6 +54,22 @@ class ScaledClaimsIT {
         // The garbage collector deletes a claim only if it has an owner.
         await("pvc", "{.items[*].metadata.ownerReferences}", "");
         await("pvc", "data-db-0 data-db-1 data-db-2");
+    }
+
+    @Test
+    void aNewCopyOverOrphanedPodsKeepsTheirClaims() {
+        namespace.applyPolicy("db", "replicas: {mode: Duplicate}" + MEMBERS, "apps/v1 StatefulSet");
+        namespace.control().apply(DB);
+        await("pods", "db-0 db-1 db-2 db-3");
+        namespace.control().run("delete", "statefulset/db", "--cascade=orphan");
+        await("statefulset", "");
+
+        namespace.applyPolicy("db", TestNamespace.EVENLY + MEMBERS, "apps/v1 StatefulSet");
+        namespace.control().apply(DB);
+
+        eventually(() -> assertThat(namespace.inMembers("get", "pods", "-o", "name")).hasSize(4));
+        await("pvc", "{.items[*].metadata.ownerReferences}", "");
+        await("pvc", "data-db-0 data-db-1 data-db-2 data-db-3");
     }
 
     private void await(String kind, String names) {

@@ -46,6 +46,8 @@ import java.util.function.Function;
  */
 class OwnershipIT {
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(40);
+    private static final String CLAIM_SPEC =
+            "'accessModes': ['ReadWriteOnce'], 'resources': {'requests': {'storage': '1Gi'}}";
 
     private final InMemoryStore federation = new InMemoryStore();
     private final List<String> events = new CopyOnWriteArrayList<>();
@@ -115,6 +117,116 @@ class OwnershipIT {
         await().atMost(AWAIT_TIMEOUT).until(() -> fra.find(type, "shop", "web").isEmpty());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCopyThatHasMissedTheChangeToRetainLeavesItsClaims(boolean isDeletedAtOnce) {
+        ResourceType type = ResourceType.STATEFUL_SETS;
+        place(
+                type,
+                "apps/v1",
+                "StatefulSet",
+                """
+                'spec': {'persistentVolumeClaimRetentionPolicy': {'whenDeleted': 'Delete'},
+                  'serviceName': 'web', 'selector': {'matchLabels': {'app': 'web'}},
+                  'volumeClaimTemplates': [{'metadata': {'name': 'data'}, 'spec': {%s}}],
+                  'template': {'metadata': {'labels': {'app': 'web'}},
+                    'spec': {'containers': [{'name': 'main', 'image': 'db'}]}}}
+                """
+                        .formatted(CLAIM_SPEC));
+        fra.put(
+                ResourceType.VOLUME_CLAIMS,
+                json(
+                        """
+                        {'apiVersion': 'v1', 'kind': 'PersistentVolumeClaim', 'spec': {%s}, 'metadata': {'namespace': 'shop', 'name': 'data-web-0',
+                         'ownerReferences': [{'apiVersion': 'apps/v1', 'kind': 'StatefulSet', 'name': 'web', 'uid': '%s'}]}}
+                        """
+                                .formatted(
+                                        CLAIM_SPEC,
+                                        fra.find(type, "shop", "web").orElseThrow().uid())));
+        delete(ResourceType.PLACEMENTS);
+
+        edit(
+                type,
+                root ->
+                        root.withObject("/spec/persistentVolumeClaimRetentionPolicy")
+                                .put("whenDeleted", "Retain"));
+        if (isDeletedAtOnce) {
+            delete(type);
+        }
+
+        await().atMost(AWAIT_TIMEOUT).until(() -> hasGoneOrObserve(type));
+        assertThat(
+                        fra.find(ResourceType.VOLUME_CLAIMS, "shop", "data-web-0")
+                                .orElseThrow()
+                                .items("metadata", "ownerReferences"))
+                .isEmpty();
+    }
+
+    /** Plays the member's controller until the copy is gone. */
+    private boolean hasGoneOrObserve(ResourceType type) {
+        Optional<StoredObject> copy =
+                fra.store()
+                        .get(
+                                new ResourceKey(type, Namespace.of("shop"), "web"),
+                                ReadConsistency.LOCAL);
+        copy.ifPresent(stored ->
+                fra.store()
+                        .write(
+                                Write.update(
+                                        stored.key(),
+                                        stored.content()
+                                                .edit(root ->
+                                                        root.withObject("/status")
+                                                                .set(
+                                                                        "observedGeneration",
+                                                                        root.at(
+                                                                                "/metadata/generation"))),
+                                        stored.revision())));
+        return copy.isEmpty();
+    }
+
+    @Test
+    void aValueFromTheMemberGoesOnlyWithItsTemplate() {
+        ResourceType type = ResourceType.CONFIG_MAPS;
+        place(type, "v1", "ConfigMap", "'data': {'a': 'b'}");
+        fra.put(
+                type,
+                fra.find(type, "shop", "web")
+                        .orElseThrow()
+                        .edit(root -> root.withObject("/data").put("generated", "c")));
+
+        delete(ResourceType.PLACEMENTS);
+
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() ->
+                        fra.find(type, "shop", "web").isEmpty()
+                                || events.stream()
+                                        .anyMatch(
+                                                event -> event.contains("written in the member")));
+        assertThat(fra.find(type, "shop", "web")).isPresent();
+        delete(type);
+        await().atMost(AWAIT_TIMEOUT).until(() -> fra.find(type, "shop", "web").isEmpty());
+    }
+
+    @Test
+    void warnsThatAClaimIsAboutToLoseItsData() {
+        ResourceType type = ResourceType.VOLUME_CLAIMS;
+        place(type, "v1", "PersistentVolumeClaim", "'spec': {%s}".formatted(CLAIM_SPEC));
+
+        fra.put(
+                type,
+                fra.find(type, "shop", "web")
+                        .orElseThrow()
+                        .edit(root ->
+                                root.withObject("/metadata")
+                                        .put("deletionTimestamp", "2026-01-01T00:00:00Z")
+                                        .withArray("/finalizers")
+                                        .add("kubernetes.io/pvc-protection")));
+
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> events.stream().anyMatch(event -> event.contains("loses its data")));
+    }
+
     @Test
     void onlyAScaleDownOfTheTemplateLetsTheMemberDeleteClaims() {
         ResourceType type = ResourceType.STATEFUL_SETS;
@@ -125,11 +237,11 @@ class OwnershipIT {
                 """
                 'spec': {'replicas': 4, 'persistentVolumeClaimRetentionPolicy': {'whenScaled': 'Delete'},
                   'serviceName': 'web', 'selector': {'matchLabels': {'app': 'web'}},
-                  'volumeClaimTemplates': [{'metadata': {'name': 'data'}, 'spec': {
-                    'accessModes': ['ReadWriteOnce'], 'resources': {'requests': {'storage': '1Gi'}}}}],
+                  'volumeClaimTemplates': [{'metadata': {'name': 'data'}, 'spec': {%s}}],
                   'template': {'metadata': {'labels': {'app': 'web'}},
                     'spec': {'containers': [{'name': 'main', 'image': 'db'}]}}}
-                """);
+                """
+                        .formatted(CLAIM_SPEC));
         assertThat(whenScaledAtShare(4)).isEqualTo("Delete");
 
         assertThat(whenScaledAtShare(2)).isEqualTo("Retain");

@@ -6,12 +6,14 @@ import com.google.common.collect.ImmutableList;
 
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.workload.ObjectReferences;
 
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Finds the empty values of a manifest that the member has filled, such as a Secret's key or a
@@ -60,6 +62,32 @@ public final class Placeholders {
                                 ((ObjectNode) parent.wanted()).remove(name);
                             }
                         }));
+    }
+
+    /**
+     * Returns true for a ConfigMap or Secret with a value that Portolan has not written, and so
+     * could not restore. A ServiceAccount's token does not count, because the member issues a new
+     * one.
+     *
+     * @param live the object with its {@code managedFields}
+     */
+    public static boolean hasDataOfOthers(Document live) {
+        List<JsonNode> ours =
+                live.items("metadata", "managedFields").stream()
+                        .filter(manager ->
+                                manager.path("manager")
+                                        .asText()
+                                        .equals(ManagedMetadata.FIELD_MANAGER))
+                        .toList();
+        return live.apiVersion().equals("v1")
+                && !live.text("type").equals(ObjectReferences.TOKEN_TYPE)
+                && Stream.of("data", "binaryData")
+                        .map(AppliedField.root(live.node(), live)::field)
+                        .flatMap(data ->
+                                data.live()
+                                        .propertyStream()
+                                        .map(entry -> data.field(entry.getKey())))
+                        .anyMatch(value -> ours.stream().noneMatch(value::isOwnedBy));
     }
 
     private static boolean isCustom(Document manifest) {

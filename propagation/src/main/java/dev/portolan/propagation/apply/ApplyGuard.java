@@ -36,6 +36,12 @@ record ApplyGuard(CopyPlan.Apply apply, AdoptionScope adoption, WhenScaledRule w
         if (isPod() && ObjectFields.isTerminating(existing)) {
             return Optional.of("waits until an earlier Pod of the same name has terminated");
         }
+        if (apply.key().type().equals(ResourceType.VOLUME_CLAIMS)
+                && ObjectFields.isTerminating(existing)) {
+            return Optional.of(
+                    "has been deleted, and loses its data when its pods stop; copy the data out of"
+                        + " them first");
+        }
         boolean hasOurLabel = ManagedMetadata.haveSameFederation(existing, apply.body());
         if (hasOurLabel && !ManagedMetadata.isWrittenOnlyByOthers(existing)) {
             return ManagedMetadata.revision(apply.body())

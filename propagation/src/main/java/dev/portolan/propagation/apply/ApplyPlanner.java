@@ -362,12 +362,11 @@ final class ApplyPlanner {
         } else if (ClaimRetention.forbidsDelete(key, copy, context)) {
             // Kubernetes would delete the StatefulSet's claims with it, so only stop its pods.
             waitFor(ClaimRetention.REASON);
-            if (!ClaimRetention.isStopped(copy)) {
-                Document body = ClaimRetention.stoppedManifest(copy, federation);
-                apply =
-                        Optional.of(
-                                new CopyPlan.Apply(key, body, ClaimRetention.REASON, live, false));
-            }
+            apply =
+                    ClaimRetention.stoppedManifest(key, copy, context, federation)
+                            .map(body ->
+                                    new CopyPlan.Apply(
+                                            key, body, ClaimRetention.REASON, live, false));
         } else {
             waiting = reasonToKeepOrphan(copy);
             deletes = waiting.isEmpty();

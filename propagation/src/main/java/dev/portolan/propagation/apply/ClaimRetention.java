@@ -1,18 +1,24 @@
 package dev.portolan.propagation.apply;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
+import java.util.List;
+import java.util.Optional;
+
 /**
  * Protects the PersistentVolumeClaims of a StatefulSet with {@code whenDeleted: Delete} that is no
  * longer placed on a member. The member's copy is scaled to zero, and deleted only when its
  * template, the original in the control cluster, is deleted. Pure.
  *
- * <p>Switching to {@code Retain} before a delete is not enough: Kubernetes updates the owner
- * references only of claims that have a pod.
+ * <p>The template's last word counts. If that is {@code Retain}, a copy that still says {@code
+ * Delete} is stopped and corrected before it is deleted. That alone is not enough: Kubernetes
+ * updates the owner references only of claims that have a pod, so see {@link #release}.
  */
 public final class ClaimRetention {
     static final String REASON = "is stopped and keeps its claims until the StatefulSet is deleted";
@@ -28,18 +34,65 @@ public final class ClaimRetention {
                 && copy.at("spec", "replicas").asInt(1) == 0;
     }
 
-    /** Returns true if deleting the copy would delete the claims of a template that exists. */
-    static boolean forbidsDelete(ResourceKey key, Document copy, ApplyContext context) {
+    /** Returns true for a StatefulSet whose claims must outlive it. */
+    static boolean retainsClaims(ResourceKey key, Document object) {
         return key.type().equals(ResourceType.STATEFUL_SETS)
-                && copy.text("spec", POLICY_FIELD, "whenDeleted").equals("Delete")
-                && context.desiredState().templateExists(key);
+                && !object.items("spec", "volumeClaimTemplates").isEmpty()
+                && !deletesClaims(object);
+    }
+
+    private static boolean deletesClaims(Document statefulSet) {
+        return statefulSet.text("spec", POLICY_FIELD, "whenDeleted").equals("Delete");
+    }
+
+    /** Returns true if deleting the copy could delete claims that the user has not given up. */
+    static boolean forbidsDelete(ResourceKey key, Document copy, ApplyContext context) {
+        if (!key.type().equals(ResourceType.STATEFUL_SETS)) {
+            return false;
+        }
+        // A controller that has not seen the correction may still make the copy the claims' owner.
+        return deletesClaims(copy)
+                ? context.desiredState().templateExists(key) || templateRetains(key, context)
+                : isStopped(copy)
+                        && copy.at("status", "observedGeneration").asLong()
+                                < copy.at("metadata", "generation").asLong();
+    }
+
+    private static boolean templateRetains(ResourceKey key, ApplyContext context) {
+        return context.desiredState()
+                .templates()
+                .apply(key)
+                .or(() -> context.controls().keptDeletion().apply(key))
+                .filter(template -> retainsClaims(key, template.content()))
+                .isPresent();
+    }
+
+    /** Returns the merge patch that ends a copy's ownership of a claim, if it is an owner. */
+    static Optional<Document> release(Document claim, Document copy) {
+        List<JsonNode> owners = claim.items("metadata", "ownerReferences");
+        List<JsonNode> others =
+                owners.stream()
+                        .filter(owner -> !owner.path("uid").asText().equals(copy.uid()))
+                        .toList();
+        return others.size() == owners.size()
+                ? Optional.empty()
+                : Optional.of(
+                        Document.empty()
+                                .edit(patch ->
+                                        patch.withArray("/metadata/ownerReferences")
+                                                .addAll(others)));
     }
 
     /**
-     * Returns the manifest that scales a copy to zero. It is built from the copy, because the
-     * policy and its Placement may be gone.
+     * Returns the manifest that scales a copy to zero; empty if the copy needs none. It is built
+     * from the copy, because the policy and its Placement may be gone.
      */
-    static Document stoppedManifest(Document copy, FederationUid federation) {
+    static Optional<Document> stoppedManifest(
+            ResourceKey key, Document copy, ApplyContext context, FederationUid federation) {
+        boolean isOutdated = deletesClaims(copy) && templateRetains(key, context);
+        if (isStopped(copy) && !isOutdated) {
+            return Optional.empty();
+        }
         Document body =
                 TemplateSanitizer.sanitize(copy)
                         .edit(root -> {
@@ -48,7 +101,11 @@ public final class ClaimRetention {
                                     .put(STOPPED_ANNOTATION, "true");
                             root.withObject("/spec").put("replicas", 0);
                             root.withObject("/spec/" + POLICY_FIELD).put("whenScaled", "Retain");
+                            if (isOutdated) {
+                                root.withObject("/spec/" + POLICY_FIELD)
+                                        .put("whenDeleted", "Retain");
+                            }
                         });
-        return ManagedMetadata.stamp(body, federation);
+        return Optional.of(ManagedMetadata.stamp(body, federation));
     }
 }

@@ -3,6 +3,7 @@ package dev.portolan.propagation.apply;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.connect.MemberConnection;
+import dev.portolan.members.connect.Placeholders;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.MemberPort;
@@ -16,6 +17,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -66,9 +68,11 @@ public record ManifestApplier(
         if (apply.key().type().equals(ResourceType.PODS) && apply.cached().isEmpty()) {
             PodAdoptionRule.requireNoAdopter(apply.body(), context.member(), members);
         }
-        var guard =
-                new ApplyGuard(apply, context.adoption(), WhenScaledRule.of(apply.key(), context));
-        Document live = connection.apply(apply.body(), apply.cached(), requireTerm(), guard);
+        WhenScaledRule whenScaled = WhenScaledRule.of(apply.key(), context);
+        Document body =
+                apply.cached().isEmpty() ? whenScaled.atCreation(apply.body()) : apply.body();
+        var guard = new ApplyGuard(apply, context.adoption(), whenScaled);
+        Document live = connection.apply(body, apply.cached(), requireTerm(), guard);
         LOG.atLevel(apply.isRoutine() ? Level.DEBUG : Level.INFO)
                 .log(
                         "event=applied member={} object=\"{}\" why=\"{}\"",
@@ -116,10 +120,24 @@ public record ManifestApplier(
         if (context.desiredState().orphansPods(key)) {
             connection.deleteAndOrphan(key, requireTerm(), guard);
         } else {
+            Optional.ofNullable(context.liveObjects().get(key))
+                    .filter(copy -> ClaimRetention.retainsClaims(key, copy))
+                    .ifPresent(copy -> releaseClaims(copy, connection));
             connection.delete(key, requireTerm(), guard);
         }
         LOG.info("event=deleted member={} object=\"{}\"", context.member(), key);
         return new ApplyStateMachine.Deleted();
+    }
+
+    private void releaseClaims(Document copy, MemberConnection connection) {
+        for (Document claim :
+                connection.list(ResourceType.VOLUME_CLAIMS, copy.namespace(), Map.of())) {
+            var key = new ResourceKey(ResourceType.VOLUME_CLAIMS, claim.namespace(), claim.name());
+            ClaimRetention.release(claim, copy)
+                    .ifPresent(patch ->
+                            connection.patch(
+                                    key, patch, requireTerm(), MemberConnection.WriteGuard.NONE));
+        }
     }
 
     private Optional<String> reasonToKeep(
@@ -133,6 +151,13 @@ public record ManifestApplier(
         }
         if (ClaimRetention.forbidsDelete(key, existing, context)) {
             return Optional.of("owns its claims and is not deleted");
+        }
+        if (!context.isPlacedHere(key)
+                && context.desiredState().templateExists(key)
+                && Placeholders.hasDataOfOthers(existing)) {
+            return Optional.of(
+                    "holds data that was written in the member, so it stays until you delete it"
+                            + " there or from the federation");
         }
         return JobRunOnceRule.isRetained(key, existing, context)
                 ? Optional.of("has just finished and is not deleted")

@@ -8,12 +8,14 @@ import dev.portolan.model.policy.DriftRule;
 import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.StoredObject;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -25,16 +27,23 @@ import java.util.function.Predicate;
  * @param unplacedSuspension returns the source of the suspension of a copy that has no Placement
  * @param isAbandoned tests whether an object's template or policy is deleted, or is being deleted
  *     with its namespace
+ * @param keptDeletion looks up the last state of one of the {@link KeptDeletions}
  */
 public record PropagationControls(
         Map<ResourceKey, List<Use>> uses,
         Set<ResourceKey> awaitingStart,
         Set<ClusterName> suspendedMembers,
         BiFunction<ResourceKey, Document, Optional<String>> unplacedSuspension,
-        Predicate<ResourceKey> isAbandoned) {
+        Predicate<ResourceKey> isAbandoned,
+        Function<ResourceKey, Optional<StoredObject>> keptDeletion) {
     public static final PropagationControls NONE =
             new PropagationControls(
-                    Map.of(), Set.of(), Set.of(), (_, _) -> Optional.empty(), _ -> false);
+                    Map.of(),
+                    Set.of(),
+                    Set.of(),
+                    (_, _) -> Optional.empty(),
+                    _ -> false,
+                    _ -> Optional.empty());
 
     /**
      * One Placement's use of an object, as the placed object or as a dependency.

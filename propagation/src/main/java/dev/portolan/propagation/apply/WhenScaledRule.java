@@ -48,11 +48,21 @@ record WhenScaledRule(long requestedEnd, Set<ResourceKey> usedObjects) {
                 deletesClaims(manifest)
                         && (removesRequestedPods(manifest, live)
                                 || (!deletesClaims(live) && hasLeavingPods(live)));
-        return endangersClaims
-                ? manifest.edit(root ->
-                        root.withObject("/spec/" + ClaimRetention.POLICY_FIELD)
-                                .put("whenScaled", "Retain"))
-                : manifest;
+        return endangersClaims ? retaining(manifest) : manifest;
+    }
+
+    /**
+     * Returns the manifest of a new StatefulSet, which adopts the pods that an earlier one has
+     * left.
+     */
+    Document atCreation(Document manifest) {
+        return deletesClaims(manifest) && hasLeavingPods(manifest) ? retaining(manifest) : manifest;
+    }
+
+    private static Document retaining(Document manifest) {
+        return manifest.edit(root ->
+                root.withObject("/spec/" + ClaimRetention.POLICY_FIELD)
+                        .put("whenScaled", "Retain"));
     }
 
     private static boolean deletesClaims(Document statefulSet) {

@@ -335,7 +335,8 @@ public final class FederationIndex {
                                         users.get(key).stream()
                                                 .flatMap(placement ->
                                                         placed.find(placement).stream())
-                                                .toList()));
+                                                .toList()),
+                        deleted::find);
         return new FederationSnapshot(
                 objects,
                 members,

@@ -135,7 +135,9 @@ public final class FullControlsReader {
         StoredObject object = event.object();
         if (event.type() == WatchEvent.Type.ADDED) {
             deleted.invalidate(object.key());
-        } else if (event.type() == WatchEvent.Type.DELETED && concernsKeeping(object)) {
+        } else if (event.type() == WatchEvent.Type.DELETED
+                && (concernsKeeping(object)
+                        || ClaimRetention.retainsClaims(object.key(), object.content()))) {
             deleted.put(object.key(), object);
         }
     }
@@ -202,7 +204,8 @@ public final class FullControlsReader {
                 key ->
                         isBeingDeleted(key.namespace())
                                 || !(placed.get().contains(key)
-                                        || stored(key).filter(JobOutcome::isFinished).isPresent()));
+                                        || stored(key).filter(JobOutcome::isFinished).isPresent()),
+                key -> Optional.ofNullable(deleted.getIfPresent(key)));
     }
 
     private static boolean hasStarted(Placement placement) {

@@ -82,6 +82,14 @@ class WhenScaledRuleTest extends ApplyPlannerFixture {
         assertThat(whileUsing("data-db-1-0").applyTo(manifest, live)).isEqualTo(manifest);
     }
 
+    @Test
+    void aNewCopyKeepsTheClaimsOfTheOrphansThatItWillRemove() {
+        Document manifest = copy(0, 1, "Delete");
+
+        assertThat(whileUsing("data-db-1").atCreation(manifest)).isEqualTo(copy(0, 1, "Retain"));
+        assertThat(whileUsing("data-db-0").atCreation(manifest)).isEqualTo(manifest);
+    }
+
     private static WhenScaledRule whileUsing(String claim) {
         return new WhenScaledRule(4, Set.of(key(ResourceType.VOLUME_CLAIMS, claim)));
     }
