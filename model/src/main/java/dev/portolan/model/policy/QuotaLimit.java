@@ -50,6 +50,12 @@ public record QuotaLimit(
                 (hard.amount() - (used - usedByPlacement)) / amountPerPod, 0, Integer.MAX_VALUE);
     }
 
+    /** Returns the limit that is left for a placement once a part of it has taken some. */
+    public QuotaLimit after(ResourceVector taken) {
+        long amount = taken.amount(hard.resource());
+        return new QuotaLimit(namespace, quota, cluster, hard, used + amount, usedByPlacement);
+    }
+
     /** Returns true if the placement may replace its current reservation with {@code requested}. */
     public boolean admits(ResourceVector requested) {
         long amount = requested.amount(hard.resource());

@@ -17,12 +17,14 @@ import dev.portolan.model.workload.Workload;
 import dev.portolan.model.workload.WorkloadRef;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /**
  * The workloads that a previous, lost control cluster left running in the member clusters, and
@@ -77,8 +79,14 @@ public final class AdoptableWorkloads {
     /**
      * Returns a synthetic placement that presents the copies in the members as running replicas, or
      * empty if no member has one. The scheduler then treats the workload as already placed.
+     *
+     * @param admission returns the part of the copies that may be reserved. It gets those with the
+     *     lowest ordinals first.
      */
-    Optional<Placement> startingPoint(Workload workload, Optional<StoredObject> stored) {
+    Optional<Placement> startingPoint(
+            Workload workload,
+            Optional<StoredObject> stored,
+            UnaryOperator<List<ClusterReplicas>> admission) {
         List<ClusterReplicas> copies = copiesOf(workload);
         if (copies.isEmpty()) {
             return Optional.empty();
@@ -117,14 +125,22 @@ public final class AdoptableWorkloads {
                     "workload",
                     Json.tree(new Placement.Target(ref.apiVersion(), ref.kind(), ref.name())));
             spec.set("request", Json.tree(workload.request()));
-            spec.set("clusters", Json.array(copies));
             String key =
                     WorkloadAdoption.firstOrdinalKey(
                             WorkloadAdoption.id(ref.namespace(), ref.kind(), ref.name()));
+            Map<ClusterName, Integer> ordinals = new TreeMap<>();
             replicasByMember.forEach((member, reported) ->
                     Optional.ofNullable(reported.get(key))
-                            .ifPresent(first ->
-                                    spec.withObject("/ordinals").put(member.value(), first)));
+                            .ifPresent(first -> ordinals.put(member, first)));
+            ordinals.forEach(
+                    (member, first) -> spec.withObject("/ordinals").put(member.value(), first));
+            List<ClusterReplicas> ordered =
+                    copies.stream()
+                            .sorted(
+                                    Comparator.comparingInt(
+                                            copy -> ordinals.getOrDefault(copy.cluster(), 0)))
+                            .toList();
+            spec.set("clusters", Json.array(admission.apply(ordered)));
         }
         root.withObject("/status").set("clusters", Json.array(List.copyOf(reports.values())));
         return Optional.of(Placement.read(Document.wrap(root)));

@@ -4,6 +4,7 @@ import dev.portolan.model.access.RuleResolver;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.SkippedObjectReporter;
+import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.OverridePolicies;
 import dev.portolan.model.policy.Overrides;
@@ -40,6 +41,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -368,12 +370,15 @@ public final class ClusterCache {
 
     /**
      * Returns the placement that a decision on a workload starts from, adoptable copies included.
+     *
+     * @param admission returns the part of the adoptable copies that may be reserved
      */
-    public Optional<Placement> startingPoint(Workload workload) {
+    public Optional<Placement> startingPoint(
+            Workload workload, UnaryOperator<List<ClusterReplicas>> admission) {
         ResourceKey key = Placement.key(workload.ref());
         Optional<Placement> existing = placement(key);
         return adoptable
-                .startingPoint(workload, existing.flatMap(_ -> get(key)))
+                .startingPoint(workload, existing.flatMap(_ -> get(key)), admission)
                 .or(() -> existing);
     }
 

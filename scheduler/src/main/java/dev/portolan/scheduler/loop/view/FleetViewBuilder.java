@@ -270,6 +270,24 @@ final class FleetViewBuilder {
         return totalsOf(cluster).reserved();
     }
 
+    /** Returns the resources that all placements but one reserve or use on a cluster. */
+    ResourceVector heldByOthers(ResourceKey excluded, ClusterName cluster) {
+        ResourceVector own =
+                Optional.ofNullable(placements.get(excluded))
+                        .map(TrackedPlacement::placement)
+                        .map(placement ->
+                                placement
+                                        .spec()
+                                        .reservedOn(cluster)
+                                        .plus(
+                                                placement
+                                                        .unreservedUsage()
+                                                        .getOrDefault(
+                                                                cluster, ResourceVector.ZERO)))
+                        .orElse(ResourceVector.ZERO);
+        return reservedOn(cluster).total().minus(own);
+    }
+
     /**
      * Returns, per cluster, the resources that placements have released but their pods still use.
      * One placement is left out.

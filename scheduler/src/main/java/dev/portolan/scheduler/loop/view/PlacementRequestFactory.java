@@ -3,15 +3,18 @@ package dev.portolan.scheduler.loop.view;
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.MemberNodes;
 import dev.portolan.model.placement.ClaimLocations;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.policy.ClusterAffinity;
 import dev.portolan.model.policy.ClusterGroup;
 import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.policy.QuotaLimit;
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.policy.VolumeAffinity;
 import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.rollout.Rollout;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.workload.Workload;
@@ -24,6 +27,7 @@ import dev.portolan.scheduler.loop.volume.VolumeClaimLocator;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -36,6 +40,7 @@ import java.util.stream.Stream;
  */
 record PlacementRequestFactory(
         ClusterCache cache,
+        FleetViewBuilder fleet,
         QuotaUsageTracker quotas,
         WorkloadCache workloads,
         VolumeClaimIndex claims) {
@@ -45,7 +50,8 @@ record PlacementRequestFactory(
             Map<ClusterName, ResourceVector> freedCapacity) {
         ProtectedVolumeLocator volumes = cache.protectedVolumes();
         PlacePermission permission = cache.permissions().permissionFor(policy, workload.ref());
-        Optional<Placement> current = startingPoint(workload, permission);
+        List<QuotaLimit> limits = quotas.limitsFor(workload);
+        Optional<Placement> current = startingPoint(workload, permission, limits);
         ClaimLocations locations =
                 new VolumeClaimLocator(workload, current, cache.members().values(), claims)
                         .locate();
@@ -60,7 +66,7 @@ record PlacementRequestFactory(
                                         && permission.allows(preferred)
                                         && !hasVolumes(current)
                                         && locations.equals(ClaimLocations.NONE)),
-                quotas.limitsFor(workload),
+                limits,
                 policy.spec().plugins().isEmpty()
                         ? List.of()
                         : workloads.pluginResponses().get(Placement.key(workload.ref())),
@@ -81,13 +87,25 @@ record PlacementRequestFactory(
      * adopted only if the policy may use their clusters; otherwise adoption would keep replicas on
      * a forbidden cluster.
      */
-    private Optional<Placement> startingPoint(Workload workload, PlacePermission permission) {
-        return cache.startingPoint(workload)
+    private Optional<Placement> startingPoint(
+            Workload workload, PlacePermission permission, List<QuotaLimit> limits) {
+        ResourceKey key = Placement.key(workload.ref());
+        var admission = new AdoptionLimits(workload, limits, member -> capacityFor(key, member));
+        return cache.startingPoint(workload, admission::admit)
                 .filter(start ->
                         permission.everywhere()
                                 || start.spec().clusters().stream()
                                         .allMatch(share -> permission.allows(share.cluster())))
-                .or(() -> cache.placement(Placement.key(workload.ref())));
+                .or(() -> cache.placement(key));
+    }
+
+    private ResourceVector capacityFor(ResourceKey placement, ClusterName name) {
+        MemberCluster member = Objects.requireNonNull(cache.members().get(name));
+        return MemberNodes.atMaximum(member)
+                .allocatable()
+                .minus(member.status().foreign())
+                .minus(fleet.heldByOthers(placement, name))
+                .max(ResourceVector.ZERO);
     }
 
     private static boolean hasVolumes(Optional<Placement> current) {

@@ -118,14 +118,38 @@ public final class SchedulingView {
             Map<ClusterName, ResourceVector> freedCapacity,
             Instant now) {
         refresh();
-        FleetView view = fleet.viewFor(workload, policy, cache.revision());
         Function<Workload, Plan> decision =
-                counted ->
-                        decider.decide(
-                                view, requestFactory().create(counted, policy, freedCapacity), now);
+                counted -> {
+                    PlacementRequest request =
+                            requestFactory().create(counted, policy, freedCapacity);
+                    return decider.decide(
+                            viewFor(workload, policy, request.current()), request, now);
+                };
         return overridden.isEmpty()
                 ? decision.apply(workload)
                 : overridden.get().decide(cache.placement(Placement.key(workload.ref())), decision);
+    }
+
+    /**
+     * Returns the view in which a decision's starting point holds its capacity. The scheduler takes
+     * that off the totals, but they lack the replicas that are yet to be adopted.
+     */
+    private FleetView viewFor(
+            Workload workload, PlacementPolicy policy, Optional<Placement> start) {
+        ResourceKey key = Placement.key(workload.ref());
+        if (start.isEmpty() || start.equals(cache.placement(key))) {
+            return fleet.viewFor(workload, policy, cache.revision());
+        }
+        fleet.remove(key);
+        try {
+            fleet.put(start.get(), Optional.empty(), Optional.of(workload));
+        } catch (RuntimeException e) {
+            changes.invalidateAll(); // The totals may be partly updated.
+            throw e;
+        }
+        FleetView view = fleet.viewFor(workload, policy, cache.revision());
+        reindex(key);
+        return view;
     }
 
     /** Returns empty unless the workload has pods and overrides select it. */
@@ -163,7 +187,7 @@ public final class SchedulingView {
     }
 
     private PlacementRequestFactory requestFactory() {
-        return new PlacementRequestFactory(cache, quotas, workloads, claims);
+        return new PlacementRequestFactory(cache, fleet, quotas, workloads, claims);
     }
 
     /**
