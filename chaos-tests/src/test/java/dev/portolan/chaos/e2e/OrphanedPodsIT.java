@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
+
 /** Deletes workloads with {@code --cascade=orphan}, and applies them again with less room. */
 @EndToEnd
 @Tag("long")
@@ -37,6 +39,25 @@ class OrphanedPodsIT {
             awaitPods(namespace, 1);
             assertThat(namespace.control().field("placement/web-deployment", "{.status.reason}"))
                     .contains("admits only 1 replica");
+        } finally {
+            namespace.delete();
+        }
+    }
+
+    @Test
+    void fewerReplicasLeaveNoPodBehind() {
+        TestNamespace namespace = TestNamespace.create(federation, "orphan-fewer");
+        try {
+            namespace.applyPolicy(
+                    "web", TestNamespace.EVENLY, "apps/v1 Deployment", "apps/v1 StatefulSet");
+            for (String kind : List.of("Deployment", "StatefulSet")) {
+                runAndOrphan(namespace, kind, 4);
+                apply(namespace, kind, 2);
+                awaitPods(namespace, 2);
+
+                namespace.control().run("delete", kind + "/web");
+                awaitPods(namespace, 0);
+            }
         } finally {
             namespace.delete();
         }

@@ -18,6 +18,7 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.JobOutcome;
 
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -87,7 +88,7 @@ final class ApplyPlanner {
         context.desiredState()
                 .byKey()
                 .find(key)
-                .filter(_ -> isPlacedHere || live.isPresent())
+                .filter(_ -> isPlacedHere || live.isPresent() || hasOrphanedPods())
                 .ifPresent(this::planIsolated);
         if (!isPlacedHere && context.desiredState().isPrerequisite(key, context.member())) {
             context.desiredState()
@@ -144,7 +145,57 @@ final class ApplyPlanner {
             holds.add(DependencyHold.DRAINING);
             waitFor("will be removed when its replicas in other members are ready");
             applyIfChanged(desired, replicas);
+        } else if (hasOrphanedPods()) {
+            planOrphanedPods(desired);
         }
+    }
+
+    private boolean hasOrphanedPods() {
+        return context.facts().orphanedWorkloads().contains(key)
+                && context.desiredState().templateExists(key);
+    }
+
+    /**
+     * Plans the pods that an earlier workload of the same name has left in a member without a
+     * share. A copy without replicas adopts them, and then goes like any that is no longer placed.
+     */
+    private void planOrphanedPods(DesiredObject desired) {
+        if (live.filter(copy -> copy.at("spec", "replicas").asInt(1) > 0).isPresent()) {
+            return;
+        }
+        Optional<String> obstacle = live.isEmpty() ? reasonToLeavePods(desired) : Optional.empty();
+        waitFor(obstacle.orElse("will be removed when it has adopted its orphaned pods"));
+        finding =
+                obstacle.map(
+                        reason -> new ControlFinding(ControlFinding.Kind.PodsOrphaned, reason));
+        if (live.isEmpty() && obstacle.isEmpty()) {
+            applyIfChanged(desired, 0);
+            if (key.type().equals(ResourceType.STATEFUL_SETS)) {
+                apply =
+                        apply.map(write ->
+                                write.with(
+                                        ClaimRetention.stoppedManifest(write.body(), federation),
+                                        write.reason(),
+                                        write.ignored()));
+            }
+        }
+    }
+
+    private Optional<String> reasonToLeavePods(DesiredObject desired) {
+        if (context.controls().isForbidden(key, context.member())) {
+            return Optional.of(
+                    "has left orphaned pods, which run on while its policy's author lacks the verb"
+                            + " \"place\" here");
+        }
+        var counts = new HashMap<>(replicaCounts());
+        counts.put(context.member(), new MemberReplicaCounts(1, 0));
+        boolean areNeeded =
+                (desired.shares().isEmpty() && desired.asked() > 0)
+                        || WorkloadMoveRule.replicasToRun(desired, context.member(), counts) > 0;
+        return Optional.of(
+                        "has left orphaned pods, which run on until all replicas are ready in other"
+                                + " members")
+                .filter(_ -> areNeeded);
     }
 
     private Map<ClusterName, MemberReplicaCounts> replicaCounts() {
@@ -202,6 +253,7 @@ final class ApplyPlanner {
         try {
             applyIfChanged(render(numbered, manifestReplicas));
             if (apply.isPresent()
+                    && (replicas > 0 || context.isPlacedHere(key))
                     && context.desiredState()
                             .byKey()
                             .find(key)

@@ -12,6 +12,9 @@ public record ControlFinding(Kind kind, String message) {
         WaitingToStart,
         Drifted,
         /** The member has filled a value that the manifest leaves empty. */
-        FilledByMember
+        FilledByMember,
+
+        /** Orphaned pods run on in a member that gets no share. */
+        PodsOrphaned
     }
 }

@@ -20,6 +20,7 @@ import java.util.Set;
  * @param adoptable the replica count of each workload that this federation could take over
  * @param volumeClaims the names of the bound PersistentVolumeClaims in each namespace
  * @param usedObjects the objects that a pod, a workload or a retained revision needs
+ * @param orphanedWorkloads the workloads whose copy would adopt pods that an earlier copy has left
  */
 public record MemberFacts(
         Set<ResourceType> syncedTypes,
@@ -27,7 +28,8 @@ public record MemberFacts(
         Map<ResourceKey, String> autoscalers,
         Map<String, Integer> adoptable,
         Map<String, List<String>> volumeClaims,
-        Set<ResourceKey> usedObjects) {
+        Set<ResourceKey> usedObjects,
+        Set<ResourceKey> orphanedWorkloads) {
     public static final MemberFacts NONE =
             new MemberFacts(Set.of(), Map.of(), Map.of(), Map.of(), Map.of(), Set.of());
 
@@ -38,5 +40,24 @@ public record MemberFacts(
         adoptable = PersistentMap.copyOf(adoptable);
         volumeClaims = Map.copyOf(volumeClaims);
         usedObjects = PersistentSet.copyOf(usedObjects);
+        orphanedWorkloads = PersistentSet.copyOf(orphanedWorkloads);
+    }
+
+    /** Creates the facts of a member without orphaned pods. */
+    public MemberFacts(
+            Set<ResourceType> syncedTypes,
+            Map<ResourceType, String> unwatchableTypes,
+            Map<ResourceKey, String> autoscalers,
+            Map<String, Integer> adoptable,
+            Map<String, List<String>> volumeClaims,
+            Set<ResourceKey> usedObjects) {
+        this(
+                syncedTypes,
+                unwatchableTypes,
+                autoscalers,
+                adoptable,
+                volumeClaims,
+                usedObjects,
+                Set.of());
     }
 }

@@ -43,6 +43,7 @@ final class AffectedCopies {
         }
         keys.addAll(view.managedObjects().keySet());
         keys.addAll(view.derivedObjects().orElse(Map.of()).keySet());
+        keys.addAll(view.facts().orphanedWorkloads());
         keys.addAll(view.problems().keySet());
         keys.addAll(view.findings().keySet());
         return keys;
@@ -71,6 +72,7 @@ final class AffectedCopies {
             if (wasPlaced
                     || isPlaced
                     || view.managedObjects().containsKey(key)
+                    || view.facts().orphanedWorkloads().contains(key)
                     || after.isPrerequisite(key, member)) {
                 keys.add(key);
             }
@@ -134,7 +136,7 @@ final class AffectedCopies {
 
     /**
      * Returns true if a workload's plan reads its replica counts in other members: while its copy
-     * has yet to start, or has more replicas than its share.
+     * has yet to start, or the member has more replicas than its share.
      */
     static boolean isMoving(
             ResourceKey key,
@@ -145,7 +147,9 @@ final class AffectedCopies {
                 snapshot.desired(key).map(desired -> desired.shares().get(view.member()));
         Document copy = view.managedObjects().get(key);
         if (copy == null || share.isEmpty()) {
-            return copy != null || share.isPresent();
+            return copy != null
+                    || share.isPresent()
+                    || view.facts().orphanedWorkloads().contains(key);
         }
         MemberReplicaCounts own = counts.get(view.member());
         return own == null

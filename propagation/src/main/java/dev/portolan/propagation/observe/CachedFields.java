@@ -52,6 +52,7 @@ final class CachedFields {
         if (type.equals(ResourceType.CONTROLLER_REVISIONS) && !isPropagated) {
             ObjectNode revision = reduceMetadata(object);
             UsedObjectIndex.retain(type, object, revision);
+            OrphanedPods.retain(type, object, revision);
             return Optional.of(Document.wrap(revision));
         }
         boolean hasTemplate =

@@ -37,7 +37,8 @@ final class MemberFactsReader {
             MemberSnapshot after,
             Set<ResourceKey> changed,
             Set<ResourceKey> usedObjects,
-            Map<String, Integer> adoptable) {
+            Map<String, Integer> adoptable,
+            Set<ResourceKey> orphanedWorkloads) {
         BiPredicate<Predicate<ResourceType>, Function<Document, ?>> differs =
                 (types, entry) ->
                         changed.stream()
@@ -58,7 +59,8 @@ final class MemberFactsReader {
                 differs.test(ResourceType.VOLUME_CLAIMS::equals, BoundClaims::holdsData)
                         ? BoundClaims.byNamespace(after.all(ResourceType.VOLUME_CLAIMS))
                         : facts.volumeClaims(),
-                usedObjects);
+                usedObjects,
+                orphanedWorkloads);
     }
 
     private static Map<ResourceKey, String> autoscalers(

@@ -11,6 +11,7 @@ import dev.portolan.members.informer.FleetCacheUsage;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.collection.PersistentIndex;
 import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.collection.PersistentSet;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.propagation.apply.MemberReplicaCounts;
@@ -155,7 +156,9 @@ public final class MemberStatusCache {
         PersistentIndex<ResourceKey, ClusterName> holders = state.holders();
         for (ResourceKey key : objects) {
             boolean holds =
-                    after.managedObjects().containsKey(key) || after.workloads().containsKey(key);
+                    after.managedObjects().containsKey(key)
+                            || after.workloads().containsKey(key)
+                            || after.facts().orphanedWorkloads().contains(key);
             if (holds != holders.get(key).contains(member)) {
                 holders = holders.updated(key, member, holds);
             }
@@ -177,6 +180,9 @@ public final class MemberStatusCache {
         changed.addAll(
                 PersistentMap.changedKeys(
                         before.facts().autoscalers(), after.facts().autoscalers()));
+        changed.addAll(
+                PersistentSet.changedElements(
+                        before.facts().orphanedWorkloads(), after.facts().orphanedWorkloads()));
         return changed;
     }
 

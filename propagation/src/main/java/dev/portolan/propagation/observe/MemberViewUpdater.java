@@ -57,6 +57,7 @@ final class MemberViewUpdater {
     private final WorkloadRules rules;
     private final ToIntFunction<List<Document>> readyLimit;
     private final AdoptableIndex adoptable;
+    private final OrphanIndex orphans = new OrphanIndex();
     private final PodIndex pods = new PodIndex();
     private final CordonIndex cordons = new CordonIndex();
     private final UsedObjectIndex usedObjects = new UsedObjectIndex();
@@ -147,7 +148,8 @@ final class MemberViewUpdater {
                         next.snapshot(),
                         changed,
                         usedObjects.used(),
-                        adoptable.replicas());
+                        adoptable.replicas(),
+                        orphans.workloads());
         return new MemberView.Observation(
                 inventory.collect(
                         next.snapshot(),
@@ -180,6 +182,7 @@ final class MemberViewUpdater {
         inventory.onChanged(key, before, after);
         usedObjects.onChanged(key, after);
         adoptable.onChanged(key.type(), before, after);
+        orphans.onChanged(key, after).ifPresent(outdated::add);
         managedObjects.find(key).ifPresent(copy -> managedByUid.remove(copy.uid()));
         managedObjects = managedObjects.updated(key, input.snapshot().findManaged(key, federation));
         managedObjects.find(key).ifPresent(copy -> managedByUid.put(copy.uid(), key));
@@ -225,6 +228,7 @@ final class MemberViewUpdater {
     }
 
     private void updateWorkload(ResourceKey key) {
+        orphans.update(key, input.desiredState().byKey().find(key), input.snapshot());
         List<Document> owned = pods.byWorkload().getOrDefault(key, List.of());
         boolean isPlaced = !owned.isEmpty() && isPlaced(key);
         boolean isForeign = !owned.isEmpty() && !isPlaced && !isAdoptable(key);

@@ -3,11 +3,17 @@ package dev.portolan.propagation.observe;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.primitives.Ints;
 
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.informer.MemberSnapshot;
 import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.LabelSelector;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -20,11 +26,26 @@ final class OrphanedPods {
      */
     private static final String CACHED_FIELD = "formerOwner";
 
+    /** The field of a reduced orphan that has its labels. */
+    private static final String LABELS_FIELD = "orphanLabels";
+
+    /**
+     * The field of a reduced ReplicaSet or ControllerRevision that a copy has created. Kubernetes
+     * gives them the annotations of their owner.
+     */
+    private static final String FROM_COPY_FIELD = "fromCopy";
+
+    private static final Map<ResourceType, ResourceType> OWNER_TYPES =
+            Map.of(
+                    ResourceType.PODS, ResourceType.STATEFUL_SETS,
+                    ResourceType.CONTROLLER_REVISIONS, ResourceType.STATEFUL_SETS,
+                    ResourceType.REPLICA_SETS, ResourceType.DEPLOYMENTS);
+
     private OrphanedPods() {}
 
     /**
      * Adds the former owner of a StatefulSet's pod or a Deployment's ReplicaSet to its reduced
-     * form.
+     * form, and the facts that {@link #isLeftByCopy} reads.
      */
     static void retain(ResourceType type, Document object, ObjectNode reduced) {
         int suffix = object.name().lastIndexOf('-');
@@ -46,6 +67,43 @@ final class OrphanedPods {
                 && object.at("spec", "replicas").asInt() > 0) {
             reduced.put(CACHED_FIELD, WorkloadAdoption.id(object.namespace(), "Deployment", owner));
         }
+        if (reduced.has(CACHED_FIELD)) {
+            reduced.set(LABELS_FIELD, object.at("metadata", "labels"));
+        }
+        if (OWNER_TYPES.containsKey(type) && !ManagedMetadata.contentDigest(object).isEmpty()) {
+            reduced.put(FROM_COPY_FIELD, true);
+        }
+    }
+
+    /** Returns the workload after which a pod, a ReplicaSet or a ControllerRevision is named. */
+    static Optional<ResourceKey> namesake(ResourceKey key) {
+        int suffix = key.name().lastIndexOf('-');
+        return Optional.ofNullable(OWNER_TYPES.get(key.type()))
+                .filter(_ -> suffix > 0)
+                .map(type ->
+                        new ResourceKey(type, key.namespace(), key.name().substring(0, suffix)));
+    }
+
+    /**
+     * Returns true if an orphan matches a selector, and stems from a copy rather than from one of
+     * the member's own workloads. A pod's origin is that of its ControllerRevision.
+     */
+    static boolean isLeftByCopy(
+            ResourceKey orphan, LabelSelector selector, MemberSnapshot snapshot) {
+        Map<String, String> labels = new HashMap<>();
+        snapshot.find(orphan)
+                .orElseThrow()
+                .at(LABELS_FIELD)
+                .forEachEntry((name, value) -> labels.put(name, value.asText()));
+        ResourceKey origin =
+                orphan.type().equals(ResourceType.PODS)
+                        ? new ResourceKey(
+                                ResourceType.CONTROLLER_REVISIONS,
+                                orphan.namespace(),
+                                labels.getOrDefault("controller-revision-hash", ""))
+                        : orphan;
+        return selector.matches(labels)
+                && snapshot.find(origin).filter(cached -> cached.has(FROM_COPY_FIELD)).isPresent();
     }
 
     static Optional<String> formerOwner(Document cached) {

@@ -16,7 +16,7 @@ import java.util.function.Function;
  * The differences between two views of a member, from which controllers find their keys. A member
  * that joins or leaves has the view of an unknown one. Immutable.
  *
- * @param objects the keys whose copy, report or autoscaler has changed
+ * @param objects the keys whose copy, report, autoscaler or orphaned pods have changed
  * @param replicaCounts the workloads whose entry in {@link MemberStatusCache#replicaCounts} has
  *     changed
  */

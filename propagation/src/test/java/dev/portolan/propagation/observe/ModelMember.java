@@ -37,6 +37,7 @@ public final class ModelMember {
                     ResourceType.REPLICA_SETS,
                     ResourceType.DEPLOYMENTS,
                     ResourceType.STATEFUL_SETS,
+                    ResourceType.CONTROLLER_REVISIONS,
                     ResourceType.JOBS,
                     ResourceType.CONFIG_MAPS,
                     ResourceType.SERVICES,
@@ -96,6 +97,11 @@ public final class ModelMember {
                     }
                 }));
         return edit(key, _ -> {}).orElseThrow();
+    }
+
+    /** Replaces an object by the form in which the informer caches it. */
+    public void putReduced(ResourceType type, Document object) {
+        put(type, CachedFields.reduce(type, object, FEDERATION).orElseThrow());
     }
 
     public Optional<Document> edit(ResourceKey key, Consumer<ObjectNode> change) {
