@@ -27,8 +27,8 @@ import java.util.stream.IntStream;
 
 /**
  * Gives each member of a divided StatefulSet its own range of ordinals. Pods without claims of
- * their own are renumbered to fit the policy's shares. For the others, {@link OrdinalDivision} fits
- * the shares to the ordinals. For one decision and thread.
+ * their own are renumbered to fit the policy's shares, unless they are below the partition. For the
+ * others, {@link OrdinalDivision} fits the shares to the ordinals. For one decision and thread.
  */
 final class OrdinalAssignment {
     private static final String REPEATED =
@@ -36,6 +36,8 @@ final class OrdinalAssignment {
     private static final String ADJUSTED =
             "pods keep their ordinals and claims, so a member can gain or lose only the ordinals at"
                     + " the ends of its range";
+    private static final String PARTITIONED =
+            "pods below the partition stay in their members where possible, to keep their version";
 
     private final ClusterRanking ranking;
     private final PlacementRequest request;
@@ -86,6 +88,12 @@ final class OrdinalAssignment {
             return numbered(preferred, grownInPlace(), "");
         }
         Map<ClusterName, OrdinalRange> split = wanted.split(shares, running);
+        if (!hasClaims && movesPartitionedPods(split)) {
+            var kept = OrdinalDivision.best(ranking, preferred, unpinned, running, running);
+            if (kept.allocation().unplaced() <= preferred.unplaced()) {
+                return numbered(kept.allocation(), kept.ranges(), PARTITIONED);
+            }
+        }
         if (!hasClaims || reserved.isEmpty()) {
             return numbered(preferred, split, "");
         }
@@ -102,10 +110,31 @@ final class OrdinalAssignment {
             }
             return numbered(preferred, grownInPlace(), shares.size() > 1 ? REPEATED : "");
         }
-        if (isPermittedMove(split)) {
+        if (isPermittedMove(split) && !movesPartitionedPods(split)) {
             return numbered(preferred, split, "");
         }
         return numbered(OrdinalDivision.best(ranking, preferred, unpinned, running, reserved));
+    }
+
+    /**
+     * Returns true if a pod below the partition would leave its member. Each copy has its own
+     * current revision, so in another member the pod may start at the newest version. The failover
+     * of an unhealthy application comes first.
+     */
+    private boolean movesPartitionedPods(Map<ClusterName, OrdinalRange> split) {
+        if (request.workload().partition() <= 0
+                || overlap(running.values())
+                || !request.failedMembers().isEmpty()) {
+            return false;
+        }
+        OrdinalRange held =
+                OrdinalRange.of(wanted.start(), request.workload().partition()).intersect(wanted);
+        return running.entrySet().stream()
+                .anyMatch(own -> {
+                    OrdinalRange pods = own.getValue().intersect(held);
+                    OrdinalRange next = split.getOrDefault(own.getKey(), OrdinalRange.of(0, 0));
+                    return pods.intersect(next).size() < pods.size();
+                });
     }
 
     /** Returns the ranges from before Duplicate, of the members that still have volumes. */

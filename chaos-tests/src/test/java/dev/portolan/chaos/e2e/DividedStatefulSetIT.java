@@ -81,6 +81,39 @@ class DividedStatefulSetIT {
         deleteNamespaceAndThenClaims();
     }
 
+    @Test
+    void aScaleDownKeepsThePodsBelowThePartition() {
+        TestNamespace canary = TestNamespace.create(namespace.federation(), "canary");
+        try {
+            canary.applyPolicy("db", TestNamespace.EVENLY, "apps/v1 StatefulSet");
+            canary.control()
+                    .apply(
+                            TestNamespace.withPods(
+                                    """
+                                    ---
+                                    {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: db}, spec: {replicas: 5, PODS(db),
+                                      updateStrategy: {rollingUpdate: {partition: 4}}}}
+                                    """));
+            canary.control().run("rollout", "status", "statefulset/db", "--timeout=2m");
+            canary.control().run("set", "env", "statefulset/db", "VERSION=2");
+            awaitVersions(canary, "db-0=", "db-1=", "db-2=", "db-3=", "db-4=2");
+
+            canary.control().run("scale", "statefulset/db", "--replicas=3");
+            awaitVersions(canary, "db-0=", "db-1=", "db-2=");
+        } finally {
+            canary.delete();
+        }
+    }
+
+    private static void awaitVersions(TestNamespace namespace, String... pods) {
+        String template =
+                "jsonpath={range"
+                    + " .items[*]}{.metadata.name}={.spec.containers[0].env[*].value}{\"\\n\"}{end}";
+        eventually(() ->
+                assertThat(namespace.inMembers("get", "pods", "-o", template))
+                        .containsExactlyInAnyOrder(pods));
+    }
+
     private void deleteNamespaceAndThenClaims() {
         LabKubectl beta = namespace.member("beta");
         beta.run("create", "role", "theirs", "--verb=get", "--resource=pods");

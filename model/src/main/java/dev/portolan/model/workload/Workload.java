@@ -23,6 +23,8 @@ import java.util.Set;
  * @param labels the labels of the object, not of its pods
  * @param replicas the desired number of pods
  * @param firstOrdinal a StatefulSet's {@code spec.ordinals.start}; otherwise 0
+ * @param partition the number of a StatefulSet's pods that a rolling update leaves alone; otherwise
+ *     0
  * @param request the resource requests of one pod, including {@code pods: 1}
  * @param nodeConstraints the nodes that its pods may run on
  * @param apis the kinds that a member must serve, such as {@code apps/v1/Deployment}
@@ -41,6 +43,7 @@ public record Workload(
         Map<String, String> labels,
         int replicas,
         int firstOrdinal,
+        int partition,
         ResourceVector request,
         NodeConstraints nodeConstraints,
         Set<String> apis,

@@ -100,6 +100,40 @@ class StatefulSetOrdinalsTest {
     }
 
     @Test
+    void podsBelowThePartitionStayInTheirMembers() {
+        template = template.edit(root -> root.withObject("/spec").remove("volumeClaimTemplates"));
+        harness.with(member("c"));
+        assertThat(scale(5)).isEqualTo("aabbc");
+
+        setPartition(4);
+        assertThat(scale(3)).isEqualTo("aab");
+        assertThat(placement().status().reason()).contains("pods below the partition");
+        harness.with(member("d"));
+        assertThat(layout()).isEqualTo("aab");
+
+        setPartition(0);
+        assertThat(scale(3).chars().distinct()).hasSize(3);
+    }
+
+    @Test
+    void podsBelowThePartitionLeaveADrainedMemberAndMakeRoomForMore() {
+        template = template.edit(root -> root.withObject("/spec").remove("volumeClaimTemplates"));
+        setPartition(4);
+        harness.with(evenly().withReplicaLimits(0, 2, "b"));
+        assertThat(scale(4)).isEqualTo("aabb");
+        assertThat(scale(6)).isEqualTo("aaaabb");
+        harness.with(drained("b"));
+        assertThat(layout()).isEqualTo("aaaaaa");
+    }
+
+    private void setPartition(int partition) {
+        template =
+                template.edit(root ->
+                        root.withObject("/spec/updateStrategy/rollingUpdate")
+                                .put("partition", partition));
+    }
+
+    @Test
     void aFailoverMovesOnlyThePodsOfTheLostMember() {
         harness.with(member("c"));
         scale(6);

@@ -98,6 +98,7 @@ public final class ModelInterner {
                                                 label -> intern(label.getValue())))),
                 workload.replicas(),
                 workload.firstOrdinal(),
+                workload.partition(),
                 intern(workload.request()),
                 intern(workload.nodeConstraints()),
                 intern(workload.apis()),

@@ -94,6 +94,8 @@ public final class RebalancePlanner implements RebalancePreview {
             ClusterCache cache, Workload workload, PlacementPolicy policy) {
         return workload.gang().isEmpty()
                 && !workload.isPinnedToVolumes(policy)
+                // Another member would start the pods below the partition at the newest version.
+                && workload.partition() <= 0
                 && !policy.spec().replicas().avoidDisruption()
                 && cache.placement(Placement.key(workload.ref()))
                         .filter(placement -> placement.status().nominated().isEmpty())

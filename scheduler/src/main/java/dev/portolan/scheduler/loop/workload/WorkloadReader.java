@@ -110,6 +110,7 @@ public record WorkloadReader(
                                                 .orElseGet(() -> builtInReplicas(object)))
                                 : 0,
                         StatefulSetOrdinals.start(object),
+                        ref(object).isStatefulSet() ? StatefulSetOrdinals.partition(object) : 0,
                         interpreter
                                 .map(custom -> custom.request(object, pods.spec()))
                                 .orElseGet(() -> hasPods ? pods.request() : ResourceVector.ZERO),
