@@ -32,8 +32,8 @@ class OrphanedPodsIT {
                     .control()
                     .apply(
                             "---\n"
-                                + "{apiVersion: portolan.dev/v1alpha1, kind: PlacementQuota,"
-                                + " metadata: {name: small}, spec: {hard: {pods: \"1\"}}}");
+                                    + "{apiVersion: portolan.dev/v1alpha1, kind: PlacementQuota,"
+                                    + " metadata: {name: small}, spec: {hard: {pods: \"1\"}}}");
             apply(namespace, "Deployment", 2);
 
             awaitPods(namespace, 1);

@@ -40,7 +40,7 @@ record ApplyGuard(CopyPlan.Apply apply, AdoptionScope adoption, WhenScaledRule w
                 && ObjectFields.isTerminating(existing)) {
             return Optional.of(
                     "has been deleted, and loses its data when its pods stop; copy the data out of"
-                        + " them first");
+                            + " them first");
         }
         boolean hasOurLabel = ManagedMetadata.haveSameFederation(existing, apply.body());
         if (hasOurLabel && !ManagedMetadata.isWrittenOnlyByOthers(existing)) {

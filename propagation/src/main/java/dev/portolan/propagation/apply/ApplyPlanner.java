@@ -414,11 +414,7 @@ final class ApplyPlanner {
         } else if (ClaimRetention.forbidsDelete(key, copy, context)) {
             // Kubernetes would delete the StatefulSet's claims with it, so only stop its pods.
             waitFor(ClaimRetention.REASON);
-            apply =
-                    ClaimRetention.stoppedManifest(key, copy, context, federation)
-                            .map(body ->
-                                    new CopyPlan.Apply(
-                                            key, body, ClaimRetention.REASON, live, false));
+            apply = ClaimRetention.planStop(key, copy, context, federation);
         } else {
             waiting = reasonToKeepOrphan(copy);
             deletes = waiting.isEmpty();

@@ -83,16 +83,23 @@ public final class ClaimRetention {
                                                 .addAll(others)));
     }
 
-    /**
-     * Returns the manifest that scales a copy to zero; empty if the copy needs none. It is built
-     * from the copy, because the policy and its Placement may be gone.
-     */
-    static Optional<Document> stoppedManifest(
+    /** Returns the write for a copy that {@linkplain #forbidsDelete may not be deleted}, if any. */
+    static Optional<CopyPlan.Apply> planStop(
             ResourceKey key, Document copy, ApplyContext context, FederationUid federation) {
         boolean isOutdated = deletesClaims(copy) && templateRetains(key, context);
         if (isStopped(copy) && !isOutdated) {
             return Optional.empty();
         }
+        Document body =
+                stoppedManifest(isOutdated ? retaining(copy, "whenDeleted") : copy, federation);
+        return Optional.of(new CopyPlan.Apply(key, body, REASON, Optional.of(copy), false));
+    }
+
+    /**
+     * Returns the manifest that scales a copy to zero. It is built from the copy, because the
+     * policy and its Placement may be gone.
+     */
+    static Document stoppedManifest(Document copy, FederationUid federation) {
         Document body =
                 TemplateSanitizer.sanitize(copy)
                         .edit(root -> {
@@ -100,12 +107,13 @@ public final class ClaimRetention {
                             root.withObject("/metadata/annotations")
                                     .put(STOPPED_ANNOTATION, "true");
                             root.withObject("/spec").put("replicas", 0);
-                            root.withObject("/spec/" + POLICY_FIELD).put("whenScaled", "Retain");
-                            if (isOutdated) {
-                                root.withObject("/spec/" + POLICY_FIELD)
-                                        .put("whenDeleted", "Retain");
-                            }
                         });
-        return Optional.of(ManagedMetadata.stamp(body, federation));
+        return ManagedMetadata.stamp(retaining(body, "whenScaled"), federation);
+    }
+
+    /** Returns a StatefulSet with {@code Retain} in one field of its policy. */
+    static Document retaining(Document statefulSet, String field) {
+        return statefulSet.edit(
+                root -> root.withObject("/spec/" + POLICY_FIELD).put(field, "Retain"));
     }
 }

@@ -48,7 +48,7 @@ record WhenScaledRule(long requestedEnd, Set<ResourceKey> usedObjects) {
                 deletesClaims(manifest)
                         && (removesRequestedPods(manifest, live)
                                 || (!deletesClaims(live) && hasLeavingPods(live)));
-        return endangersClaims ? retaining(manifest) : manifest;
+        return endangersClaims ? ClaimRetention.retaining(manifest, "whenScaled") : manifest;
     }
 
     /**
@@ -56,13 +56,9 @@ record WhenScaledRule(long requestedEnd, Set<ResourceKey> usedObjects) {
      * left.
      */
     Document atCreation(Document manifest) {
-        return deletesClaims(manifest) && hasLeavingPods(manifest) ? retaining(manifest) : manifest;
-    }
-
-    private static Document retaining(Document manifest) {
-        return manifest.edit(root ->
-                root.withObject("/spec/" + ClaimRetention.POLICY_FIELD)
-                        .put("whenScaled", "Retain"));
+        return deletesClaims(manifest) && hasLeavingPods(manifest)
+                ? ClaimRetention.retaining(manifest, "whenScaled")
+                : manifest;
     }
 
     private static boolean deletesClaims(Document statefulSet) {

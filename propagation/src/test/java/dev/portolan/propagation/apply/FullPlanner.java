@@ -142,7 +142,7 @@ final class FullPlanner {
             if (copy != null && ClaimRetention.forbidsDelete(key, copy, context)) {
                 // Kubernetes would delete the StatefulSet's claims with it, so only stop its pods.
                 waiting.put(key, ClaimRetention.REASON);
-                planScaleToZero(key, copy, context).ifPresent(applies::add);
+                ClaimRetention.planStop(key, copy, context, federation).ifPresent(applies::add);
                 continue;
             }
             reasonToKeepOrphan(input, key, drainingNamespaces)
@@ -215,14 +215,6 @@ final class FullPlanner {
             return Optional.empty();
         }
         return planApplyIfChanged(input, new DesiredObject(template, 0, Map.of()), 0, live);
-    }
-
-    private Optional<CopyPlan.Apply> planScaleToZero(
-            ResourceKey key, Document copy, ApplyContext context) {
-        return ClaimRetention.stoppedManifest(key, copy, context, federation)
-                .map(body ->
-                        new CopyPlan.Apply(
-                                key, body, ClaimRetention.REASON, Optional.of(copy), false));
     }
 
     private void planApplyOrWait(

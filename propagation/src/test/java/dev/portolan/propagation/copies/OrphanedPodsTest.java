@@ -115,7 +115,7 @@ class OrphanedPodsTest {
                 ResourceType.PLACEMENT_QUOTAS,
                 json(
                         "{'metadata': {'namespace': 'shop', 'name': 'team'}, 'spec': {'hard':"
-                            + " {'pods': '2'}}}"));
+                                + " {'pods': '2'}}}"));
         putReplicaSet("web", FROM_COPY, "");
         place(DEPLOYMENT, "Deployment", "", IN_FRA);
         startPodsInFra();
