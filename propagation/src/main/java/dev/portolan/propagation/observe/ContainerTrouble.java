@@ -79,6 +79,17 @@ public record ContainerTrouble(int restarts, String failure, List<BlockingPod> b
                 BlockingPod.find(copy, pods));
     }
 
+    /** Returns only the failure, so that a restart does not change the workload's report. */
+    static ContainerTrouble failureOf(Document copy, List<Document> pods, MemberSnapshot snapshot) {
+        List<Document> failing =
+                pods.stream()
+                        .filter(pod -> containers(pod).anyMatch(ContainerTrouble::hasFailed))
+                        .toList();
+        return failing.isEmpty()
+                ? NONE
+                : new ContainerTrouble(0, of(copy, failing, snapshot).failure(), List.of());
+    }
+
     private static boolean isCurrent(Document pod, Document copy, MemberSnapshot snapshot) {
         JsonNode owner = pod.at("metadata", "ownerReferences").path(0);
         return switch (owner.path("kind").asText()) {

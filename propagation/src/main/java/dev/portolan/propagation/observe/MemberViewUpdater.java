@@ -328,7 +328,7 @@ final class MemberViewUpdater {
                         readyLimit.applyAsInt(owned),
                         isStaged
                                 ? ContainerTrouble.of(live, owned, input.snapshot())
-                                : ContainerTrouble.NONE);
+                                : ContainerTrouble.failureOf(live, owned, input.snapshot()));
     }
 
     private void updateService(ServiceRef service) {

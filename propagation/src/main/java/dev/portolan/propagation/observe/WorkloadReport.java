@@ -34,7 +34,7 @@ import java.util.Set;
  * @param runsPods whether the object is a workload
  * @param interpreterError the reason why the ready replicas of a custom workload are unknown, or
  *     empty
- * @param containers the trouble in the pods of a staged workload; none for any other
+ * @param containers the trouble in the pods of a staged workload; only its failure for any other
  */
 @RecordBuilder
 public record WorkloadReport(

@@ -10,7 +10,9 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.PodRequest;
+import dev.portolan.model.workload.StatefulSetOrdinals;
 import dev.portolan.propagation.apply.DesiredObject;
 import dev.portolan.propagation.apply.OverrideFailure;
 import dev.portolan.propagation.observe.MemberView;
@@ -36,6 +38,9 @@ import java.util.stream.Stream;
  * assigns each member a share of a workload's replicas. Pure.
  */
 final class PlacementStatusBuilder {
+    private static final Set<ResourceType> ROLLING_TYPES =
+            Set.of(ResourceType.DEPLOYMENTS, ResourceType.STATEFUL_SETS, ResourceType.DAEMON_SETS);
+
     private final Placement placement;
 
     /** The key of the placed object. */
@@ -61,7 +66,7 @@ final class PlacementStatusBuilder {
      * @param upToDate for each member, whether it has the current manifest of the placed object
      */
     Optional<Document> next(Document stored, Map<ClusterName, Boolean> upToDate) {
-        List<Placement.ClusterStatus> clusters = clusterStatuses();
+        List<Placement.ClusterStatus> clusters = clusterStatuses(upToDate);
         List<Condition> conditions = placement.status().conditions();
         conditions =
                 overrideFailure()
@@ -87,7 +92,7 @@ final class PlacementStatusBuilder {
      * Returns a status for each member that is assigned, still has the workload, or recently
      * refused to create its pods.
      */
-    private List<Placement.ClusterStatus> clusterStatuses() {
+    private List<Placement.ClusterStatus> clusterStatuses(Map<ClusterName, Boolean> upToDate) {
         Set<ClusterName> names = new TreeSet<>(placement.members());
         views.forEach((name, view) -> {
             if (view.workloads().containsKey(workload)) {
@@ -119,7 +124,7 @@ final class PlacementStatusBuilder {
                                 Optional.ofNullable(view.workloads().get(workload)),
                                 share,
                                 now);
-                clusters.add(observedStatus(view, refusal));
+                clusters.add(observedStatus(view, refusal, upToDate.getOrDefault(name, false)));
             }
         }
         return clusters;
@@ -140,7 +145,8 @@ final class PlacementStatusBuilder {
                         "the member has not been observed yet");
     }
 
-    private Placement.ClusterStatus observedStatus(MemberView view, Optional<PodRefusal> refusal) {
+    private Placement.ClusterStatus observedStatus(
+            MemberView view, Optional<PodRefusal> refusal, boolean isUpToDate) {
         WorkloadReport report = view.workloads().get(workload);
 
         Optional<WorkloadReport.UnschedulablePods> unschedulable =
@@ -152,13 +158,13 @@ final class PlacementStatusBuilder {
                 report == null
                         ? ResourceVector.ZERO
                         : report.podRequests().atMost(PodRequest.MAX_AMOUNT),
-                message(view),
+                message(view, isUpToDate),
                 unschedulable.map(WorkloadReport.UnschedulablePods::pods).orElse(0),
                 unschedulable.map(WorkloadReport.UnschedulablePods::since),
                 refusal);
     }
 
-    private String message(MemberView view) {
+    private String message(MemberView view, boolean isUpToDate) {
         if (!view.isReady()) {
             return "the member is not Ready: " + view.health().reason();
         }
@@ -180,6 +186,10 @@ final class PlacementStatusBuilder {
                                     MessageText.count(unschedulable.pods(), "pod is", "pods are")
                                             + " pending: "
                                             + unschedulable.message()));
+            Document copy = view.managedObjects().get(workload);
+            if (isUpToDate && copy != null) {
+                messages.addAll(rolloutProblems(report, copy));
+            }
         }
         for (Placement.Dependency dependency : placement.spec().dependencies()) {
             ResourceKey key = dependency.key(placement.namespace());
@@ -189,6 +199,31 @@ final class PlacementStatusBuilder {
             }
         }
         return MessageText.abbreviate(String.join("; ", messages));
+    }
+
+    /**
+     * Returns what the ready count hides: it includes the pods of earlier templates, and one pod
+     * satisfies a DaemonSet's share. No message counts updated pods, so that the steps of a rollout
+     * cause no further writes.
+     */
+    private List<String> rolloutProblems(WorkloadReport report, Document copy) {
+        List<String> problems = new ArrayList<>();
+        if (report.replicas() - report.updated() > StatefulSetOrdinals.partition(copy)
+                && ROLLING_TYPES.contains(workload.type())
+                && !copy.text("spec", "updateStrategy", "type").equals("OnDelete")) {
+            problems.add("the rollout has not finished");
+        }
+        if (workload.type().equals(ResourceType.DAEMON_SETS) && report.ready() < report.desired()) {
+            problems.add(
+                    report.ready()
+                            + " of "
+                            + MessageText.count(report.desired(), "pod is", "pods are")
+                            + " ready");
+        }
+        if (!report.containers().failure().isEmpty()) {
+            problems.add(report.containers().failure());
+        }
+        return problems;
     }
 
     /** Returns the condition {@code Applied} if an override of the object or a dependency fails. */

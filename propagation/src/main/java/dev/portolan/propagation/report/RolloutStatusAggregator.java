@@ -19,6 +19,8 @@ import dev.portolan.propagation.observe.WorkloadReport;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.ToIntFunction;
 
 /**
@@ -255,8 +257,34 @@ final class RolloutStatusAggregator {
         String message =
                 complete
                         ? "every member runs the newest template"
-                        : "the rollout is still in progress in some members";
+                        : "the rollout is still in progress" + inUnfinishedMembers();
         return Condition.of("Progressing", true, reason, message, input.now());
+    }
+
+    /**
+     * Returns text such as {@code " in alpha and beta"}; empty if the rollout waits only for the
+     * scheduler or for a write.
+     */
+    private String inUnfinishedMembers() {
+        Set<ClusterName> members = new TreeSet<>(input.desired().shares().keySet());
+        input.views()
+                .forEach((member, view) -> {
+                    WorkloadReport report = view.workloads().get(input.desired().key());
+                    if (report != null && view.isReady()) {
+                        if (isRolledOut(report)) {
+                            members.remove(member);
+                        } else {
+                            members.add(member);
+                        }
+                    }
+                });
+        return members.isEmpty() ? "" : " in " + MessageText.list(members);
+    }
+
+    private static boolean isRolledOut(WorkloadReport report) {
+        return report.generationObserved()
+                && report.updated() >= Math.max(report.replicas(), report.desired())
+                && report.available() >= report.updated();
     }
 
     private Optional<Condition> stalledCondition() {

@@ -60,6 +60,18 @@ class ContainerTroubleTest {
     }
 
     @Test
+    void theFailureAloneLeavesOutTheRestarts() {
+        Document pod = cached(ResourceType.PODS, pod("StatefulSet", 2, 3, "InvalidImageName"));
+
+        assertThat(
+                        ContainerTrouble.failureOf(
+                                COPY, List.of(pod), new MemberSnapshot(Map.of(), true)))
+                .isEqualTo(
+                        new ContainerTrouble(
+                                0, "image app:2 cannot be pulled (InvalidImageName)", List.of()));
+    }
+
+    @Test
     void forgedRestartCountsNeitherOverflowNorCancelOthers() {
         assertThat(
                         trouble(

@@ -16,6 +16,8 @@ import dev.portolan.propagation.observe.MemberView;
 import dev.portolan.propagation.observe.TestMemberViews;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.time.Instant;
 import java.util.HashMap;
@@ -129,6 +131,38 @@ class PlacementStatusBuilderTest {
 
         assertThat(condition(updateStatus(), Placement.HEALTHY).message())
                 .isEqualTo("1 of 2 replicas are ready");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    deployments  | {}                                  | 'replicas': 3, 'updatedReplicas': 1 | the rollout has not finished
+                    deployments  | {}                                  | 'replicas': 2, 'updatedReplicas': 2 | ""
+                    statefulsets | {}                                  | 'replicas': 2, 'updatedReplicas': 1 | the rollout has not finished
+                    statefulsets | {'rollingUpdate': {'partition': 1}} | 'replicas': 2, 'updatedReplicas': 1 | ""
+                    statefulsets | {'type': 'OnDelete'}                | 'replicas': 2                       | ""
+                    daemonsets   | {}                                  | 'currentNumberScheduled': 2, 'updatedNumberScheduled': 1 | the rollout has not finished
+                    daemonsets   | {}                                  | 'desiredNumberScheduled': 2, 'numberReady': 1            | 1 of 2 pods are ready
+                    """)
+    void namesAnUnfinishedRolloutThoughOldPodsAreReady(
+            String plural, String strategy, String status, String message) {
+        var key = new ResourceKey(new ResourceType("apps", plural), WEB.namespace(), "web");
+        Document copy =
+                json(
+                        "{'spec': {'replicas': 2, 'updateStrategy': %s}, 'status': {%s}}"
+                                .formatted(strategy, status));
+        views.put(FRA, TestMemberViews.withObject(FRA, key, copy));
+
+        Document next =
+                new PlacementStatusBuilder(Placement.read(stored), key, views, Instant.EPOCH)
+                        .next(stored, Map.of(FRA, true))
+                        .orElseThrow();
+
+        assertThat(Placement.read(next).status().clusters().getFirst().message())
+                .isEqualTo(message);
     }
 
     private Placement updateStatus() {

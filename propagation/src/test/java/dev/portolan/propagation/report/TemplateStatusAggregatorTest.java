@@ -100,6 +100,16 @@ class TemplateStatusAggregatorTest {
     }
 
     @Test
+    void anUnfinishedRolloutNamesItsMembers() {
+        given(
+                ResourceType.DEPLOYMENTS,
+                ROLLED_OUT,
+                "'replicas': 3, 'readyReplicas': 2, 'updatedReplicas': 1, 'availableReplicas': 2");
+        assertThat(status("/conditions/1/message"))
+                .isEqualTo("the rollout is still in progress in lon");
+    }
+
+    @Test
     void excludesUnreachableMember() {
         given(ResourceType.DEPLOYMENTS, ROLLED_OUT, ROLLED_OUT);
         views.put(LON, TestMemberViews.unreachable(views.get(LON)));
