@@ -8,8 +8,10 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A cache of the control cluster's API discovery. Not thread-safe. */
 public final class KindDiscovery {
@@ -42,6 +44,52 @@ public final class KindDiscovery {
                                 manifest.name()));
     }
 
+    /** A served kind, such as {@code Deployment}. */
+    public record Kind(String name, boolean isNamespaced) {}
+
+    /**
+     * Resolves a kind as kubectl does: by its name, plural or short name in any case, optionally
+     * followed by {@code .GROUP} or {@code .VERSION.GROUP}. The first group that has it wins.
+     */
+    public Optional<Kind> resolve(String argument) {
+        String[] parts = argument.toLowerCase(Locale.ROOT).split("\\.", 2);
+        if (parts.length == 1) {
+            Optional<Kind> core = findIn("v1", parts[0]);
+            if (core.isPresent()) {
+                return core;
+            }
+        }
+        for (JsonNode group : client.find("/apis").orElse(Document.empty()).items("groups")) {
+            String name = group.path("name").asText();
+            for (JsonNode version : group.path("versions")) {
+                if (parts.length == 1
+                        || parts[1].equals(name)
+                        || parts[1].equals(version.path("version").asText() + "." + name)) {
+                    Optional<Kind> found = findIn(version.path("groupVersion").asText(), parts[0]);
+                    if (found.isPresent()) {
+                        return found;
+                    }
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Kind> findIn(String apiVersion, String word) {
+        return resourcesOf(apiVersion)
+                .filter(resource ->
+                        Stream.concat(
+                                        Stream.of("kind", "name", "singularName")
+                                                .map(resource::path),
+                                        resource.path("shortNames").valueStream())
+                                .anyMatch(name -> name.asText().equalsIgnoreCase(word)))
+                .findFirst()
+                .map(resource ->
+                        new Kind(
+                                resource.path("kind").asText(),
+                                resource.path("namespaced").asBoolean()));
+    }
+
     /** Returns the API path of the collection that holds a manifest. */
     public static String collectionPath(Document manifest, ResourceKey key) {
         String version = manifest.apiVersion().substring(manifest.apiVersion().indexOf('/') + 1);
@@ -49,12 +97,15 @@ public final class KindDiscovery {
     }
 
     private Optional<JsonNode> discover(Document manifest) {
-        String root =
-                (manifest.apiVersion().contains("/") ? "/apis/" : "/api/") + manifest.apiVersion();
-        return client.find(root).orElse(Document.empty()).items("resources").stream()
-                .filter(resource ->
-                        resource.path("kind").asText().equals(manifest.kind())
-                                && !resource.path("name").asText().contains("/"))
+        return resourcesOf(manifest.apiVersion())
+                .filter(resource -> resource.path("kind").asText().equals(manifest.kind()))
                 .findFirst();
+    }
+
+    /** Returns the resources of an API version, without subresources. */
+    private Stream<JsonNode> resourcesOf(String apiVersion) {
+        String root = (apiVersion.contains("/") ? "/apis/" : "/api/") + apiVersion;
+        return client.find(root).orElse(Document.empty()).items("resources").stream()
+                .filter(resource -> !resource.path("name").asText().contains("/"));
     }
 }

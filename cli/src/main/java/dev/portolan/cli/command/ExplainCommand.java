@@ -11,6 +11,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
+import dev.portolan.model.workload.WorkloadRef;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -63,11 +66,9 @@ public final class ExplainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        String kind = workload.kind();
         UserKubeconfig config = server.kubeconfig();
         try (ControlClient client = new ControlClient(config)) {
-            Placement placement =
-                    findPlacement(client, workload.namespace(client), kind, workload.name());
+            Placement placement = findPlacement(client, workload.resolve(client));
             Explanation found = explain(config, placement);
             output.print(
                     found,
@@ -76,25 +77,25 @@ public final class ExplainCommand implements Callable<Integer> {
         }
     }
 
-    private Placement findPlacement(
-            ControlClient client, Namespace workloadNamespace, String kind, String name) {
-        String placementName = name + "-" + kind.toLowerCase(Locale.ROOT);
-        if (revision == 0) {
-            return client.find(ResourceType.PLACEMENTS, workloadNamespace, placementName)
-                    .map(Placement::read)
-                    .orElseThrow(
-                            () -> new ClientException(notFoundMessage(client, workloadNamespace)));
-        }
-        String pathAtRevision =
-                ControlClient.path(ResourceType.PLACEMENTS, workloadNamespace, "")
-                        + "?resourceVersionMatch=Exact&resourceVersion="
-                        + revision;
-        return client.list(pathAtRevision).stream()
-                .filter(document -> document.name().equals(placementName))
+    /** Lists by name, because the Placement of a cluster-scoped object has no path of its own. */
+    private Placement findPlacement(ControlClient client, WorkloadRef ref) {
+        String path =
+                ControlClient.path(ResourceType.PLACEMENTS, ref.namespace(), "")
+                        + "?fieldSelector="
+                        + URLEncoder.encode(
+                                "metadata.name=" + ref.placementName(), StandardCharsets.UTF_8)
+                        + (revision == 0
+                                ? ""
+                                : "&resourceVersionMatch=Exact&resourceVersion=" + revision);
+        return client.list(path).stream()
+                .filter(document -> document.namespace().equals(ref.namespace()))
                 .findFirst()
                 .map(Placement::read)
                 .orElseThrow(() ->
-                        new ClientException(workload + " was not placed at revision " + revision));
+                        new ClientException(
+                                revision == 0
+                                        ? notFoundMessage(client, ref.namespace())
+                                        : workload + " was not placed at revision " + revision));
     }
 
     /**
@@ -130,6 +131,10 @@ public final class ExplainCommand implements Callable<Integer> {
     }
 
     private String notFoundMessage(ControlClient client, Namespace workloadNamespace) {
+        String cause = ": it does not exist or no policy selects it";
+        if (workloadNamespace.isNone()) {
+            return workload + " has no placement" + cause;
+        }
         List<Document> placements = client.list(ResourceType.PLACEMENTS, workloadNamespace);
         String hint =
                 placements.isEmpty()
@@ -143,7 +148,8 @@ public final class ExplainCommand implements Callable<Integer> {
         return workload
                 + " has no placement in namespace "
                 + workloadNamespace
-                + ": it does not exist or no policy selects it; "
+                + cause
+                + "; "
                 + hint;
     }
 

@@ -4,7 +4,6 @@ import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.client.ConditionPoller;
 import dev.portolan.cli.client.ControlClient;
 import dev.portolan.cli.report.RolloutReport;
-import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.rollout.Rollout;
 import dev.portolan.model.workload.WorkloadRef;
@@ -38,11 +37,8 @@ public final class RolloutCommand {
         @Mixin private WorkloadArgument workload;
 
         private String path(ControlClient client) {
-            Namespace in = workload.namespace(client);
-            String name =
-                    new WorkloadRef("apps/v1", workload.kind(), in, workload.name())
-                            .placementName();
-            return ControlClient.path(ResourceType.ROLLOUTS, in, name);
+            WorkloadRef ref = workload.resolve(client);
+            return ControlClient.path(ResourceType.ROLLOUTS, ref.namespace(), ref.placementName());
         }
 
         Rollout.Status status(ControlClient client) {

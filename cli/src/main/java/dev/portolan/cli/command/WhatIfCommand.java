@@ -7,10 +7,11 @@ import dev.portolan.api.grpc.v1.Supposition;
 import dev.portolan.api.grpc.v1.WhatIfRequest;
 import dev.portolan.api.grpc.v1.WhatIfResponse;
 import dev.portolan.api.grpc.v1.WorkloadReference;
-import dev.portolan.cli.client.ClientException;
+import dev.portolan.cli.client.ControlClient;
 import dev.portolan.cli.client.InputFile;
 import dev.portolan.cli.report.DecisionDetails;
 import dev.portolan.cli.report.ExplainReport;
+import dev.portolan.model.workload.WorkloadRef;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -93,17 +94,15 @@ public final class WhatIfCommand {
                                             + " context).")
                     String namespace)
             throws IOException, InterruptedException {
-        int slash = workload.indexOf('/');
-        if (slash < 1) {
-            throw new ClientException(
-                    "\"" + workload + "\" is not KIND/NAME, for example Deployment/cart");
+        WorkloadRef ref;
+        try (ControlClient client = server.connect()) {
+            ref = WorkloadArgument.resolve(client, workload, namespace == null ? "" : namespace);
         }
         var target =
                 WorkloadReference.newBuilder()
-                        .setKind(workload.substring(0, slash))
-                        .setName(workload.substring(slash + 1))
-                        .setNamespace(
-                                namespace == null ? server.kubeconfig().namespace() : namespace);
+                        .setKind(ref.kind())
+                        .setName(ref.name())
+                        .setNamespace(ref.namespace().name());
         var scaling = Scaling.newBuilder().setReplicas(replicas).setWorkload(target);
         return simulate(Stream.of(Supposition.newBuilder().setScaled(scaling)));
     }

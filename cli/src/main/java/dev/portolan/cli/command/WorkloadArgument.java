@@ -2,7 +2,11 @@ package dev.portolan.cli.command;
 
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.client.KindDiscovery;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.workload.WorkloadRef;
+
+import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -20,25 +24,36 @@ final class WorkloadArgument {
             description = "The workload's namespace (default: from the kubeconfig context).")
     private String namespace = "";
 
-    String kind() {
-        return part(0);
+    private @Nullable WorkloadRef resolved;
+
+    WorkloadRef resolve(ControlClient control) {
+        if (resolved == null) {
+            resolved = resolve(control, workload, namespace);
+        }
+        return resolved;
     }
 
-    String name() {
-        return part(1);
-    }
-
-    Namespace namespace(ControlClient control) {
-        return control.namespaceOrDefault(namespace);
-    }
-
-    private String part(int index) {
+    /**
+     * Resolves {@code KIND/NAME} to a reference without an API version. A kind that is not served
+     * stays as it is written, since a past revision may have had it.
+     *
+     * @param namespace empty for that of the kubeconfig's context
+     */
+    static WorkloadRef resolve(ControlClient control, String workload, String namespace) {
         String[] parts = workload.split("/", -1);
         if (parts.length != 2 || parts[0].isEmpty() || parts[1].isEmpty()) {
             throw new ClientException(
                     "\"" + workload + "\" is not KIND/NAME, for example deployment/frontend");
         }
-        return parts[index];
+        KindDiscovery.Kind kind =
+                new KindDiscovery(control)
+                        .resolve(parts[0])
+                        .orElseGet(() -> new KindDiscovery.Kind(parts[0], true));
+        return new WorkloadRef(
+                "",
+                kind.name(),
+                kind.isNamespaced() ? control.namespaceOrDefault(namespace) : Namespace.NONE,
+                parts[1]);
     }
 
     @Override

@@ -64,7 +64,7 @@ class FailureReporterIT {
                     status --kubeconfig DIR/bad-ca                    | DIR/bad-ca
                     status --kubeconfig DIR                           | DIR: is a directory
                     nodes --kubeconfig DIR/down --grpc-port 99999     | port
-                    explain a/b -n Bad%Name --kubeconfig DIR/down     | Bad%Name
+                    release status a -n Bad%Name --kubeconfig DIR/down | Bad%Name
                     place -f DIR/binary                               | DIR/binary: is not UTF-8 text
                     place -f /dev/zero                                | /dev/zero: is larger than 16 MiB
                     daemon --config DIR/broken                        | DIR/broken

@@ -109,6 +109,9 @@ class RemoteCommandsIT {
                     nodes                                    | /nodes/0/role
                     doctor MEMBER                            | /MEMBER/0/check
                     explain deployment/web                   | /current/verdicts/0/cluster
+                    explain deploy/web                       | /current/verdicts/0/cluster
+                    explain deployments.v1.apps/web          | /current/verdicts/0/cluster
+                    what-if scale deployments.apps/web 3     | /changes/0/workload/name
                     place -f DIR/new.yaml --dry-run          | /clusters/0/cluster
                     what-if lose MEMBER                      | /changes/0/workload/name
                     rebalance --dry-run                      | /moves
