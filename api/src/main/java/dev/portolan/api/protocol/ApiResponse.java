@@ -63,8 +63,21 @@ public sealed interface ApiResponse {
      * A stream of a member's pod, which is opened once flow control has admitted it.
      *
      * @param isMemberLost ends a stream whose connection may have died unnoticed
+     * @param headers sent unless the client upgrades the protocol
      */
-    record Proxied(Opener opener, BooleanSupplier isMemberLost) implements ApiResponse {
+    record Proxied(Opener opener, BooleanSupplier isMemberLost, List<Header> headers)
+            implements ApiResponse {
+        public Proxied {
+            headers = List.copyOf(headers);
+        }
+
+        public Proxied withWarnings(List<String> warnings) {
+            return new Proxied(
+                    opener,
+                    isMemberLost,
+                    new Buffered(200, headers, new byte[0]).withWarnings(warnings).headers());
+        }
+
         /** The deferred request to the member. */
         @FunctionalInterface
         public interface Opener {

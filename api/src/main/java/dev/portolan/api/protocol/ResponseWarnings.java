@@ -25,6 +25,7 @@ public final class ResponseWarnings {
         return switch (response) {
             case ApiResponse.Buffered buffered -> buffered.withWarnings(List.copyOf(warnings));
             case ApiResponse.Chunked chunked -> chunked.withWarnings(List.copyOf(warnings));
+            case ApiResponse.Proxied proxied -> proxied.withWarnings(List.copyOf(warnings));
             default -> response;
         };
     }

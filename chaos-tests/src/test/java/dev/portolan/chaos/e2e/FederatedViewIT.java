@@ -109,6 +109,26 @@ class FederatedViewIT {
         assertThat(follower.run("top", "nodes")).containsPattern("\\.beta +\\d+m");
     }
 
+    @Test
+    void theLogOfADuplicatedPodComesFromOneCopy() {
+        TestNamespace own = TestNamespace.create(federation, "view-pod");
+        try {
+            own.applyPolicy("pods", "replicas: {mode: Duplicate}", "v1 Pod");
+            LabKubectl control = own.control();
+            control.run("run", "t", "--image=busybox:1", "--restart=Never", "--", "echo", "hi");
+            control.run(
+                    "wait", "--for=jsonpath={.status.phase}=Succeeded", "pod/t", "--timeout=2m");
+
+            eventually(() -> {
+                var logs = control.attempt("logs", "t");
+                assertThat(logs.out()).contains("hi");
+                assertThat(logs.err()).contains("this is the log of t.alpha");
+            });
+        } finally {
+            own.delete();
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"web-0.alpha, true", "web-0.alpha, false", "web-0.beta, true", "web-0.beta, false"})
     void streamsReachThePod(String pod, boolean webSockets, @TempDir Path directory)

@@ -249,7 +249,7 @@ final class ApiExchange {
         try (MemberStream stream = proxied.opener().open(upgradeHeaders)) {
             audit.responseStarted();
             if (upgradeHeaders.isEmpty()) {
-                proxy.sendBody(stream, proxied.isMemberLost());
+                proxy.sendBody(stream, proxied.headers(), proxied.isMemberLost());
             } else {
                 proxy.splice(stream, proxied.isMemberLost());
                 audit.completed(101);

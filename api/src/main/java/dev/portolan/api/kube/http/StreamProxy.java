@@ -3,6 +3,7 @@ package dev.portolan.api.kube.http;
 import dev.portolan.api.flow.RequestPermit;
 import dev.portolan.api.flow.ThrottledException;
 import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.view.MemberStream;
 
@@ -85,20 +86,25 @@ final class StreamProxy {
      * Sends the stream as a chunked text response. A broken stream aborts it, so that it does not
      * look complete.
      */
-    void sendBody(MemberStream stream, BooleanSupplier isMemberLost) throws InterruptedException {
+    void sendBody(
+            MemberStream stream, List<ApiResponse.Header> headers, BooleanSupplier isMemberLost)
+            throws InterruptedException {
         HttpServerResponse response = request.response();
         var sink =
                 new ConnectionSink(permit, writer, chunk -> response.write(Buffer.buffer(chunk)));
         boolean started =
-                writer.write(() ->
-                        response.closed()
-                                ? Future.failedFuture("the client has disconnected")
-                                : response.putHeader("Content-Type", "text/plain")
-                                        .putHeader("X-Content-Type-Options", "nosniff")
-                                        .closeHandler(_ -> stream.close())
-                                        .exceptionHandler(_ -> stream.close())
-                                        .setChunked(true)
-                                        .writeHead());
+                writer.write(() -> {
+                    headers.forEach(
+                            header -> response.headers().add(header.name(), header.value()));
+                    return response.closed()
+                            ? Future.failedFuture("the client has disconnected")
+                            : response.putHeader("Content-Type", "text/plain")
+                                    .putHeader("X-Content-Type-Options", "nosniff")
+                                    .closeHandler(_ -> stream.close())
+                                    .exceptionHandler(_ -> stream.close())
+                                    .setChunked(true)
+                                    .writeHead();
+                });
         if (started && copy(stream, sink, isMemberLost)) {
             writer.write(() -> response.closed() ? Future.succeededFuture() : response.end());
         } else {

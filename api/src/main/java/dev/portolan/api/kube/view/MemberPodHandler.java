@@ -17,6 +17,7 @@ import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
@@ -30,6 +31,8 @@ import dev.portolan.model.view.PodStreams;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -104,7 +107,11 @@ final class MemberPodHandler {
         if (!method.equals("GET") && (isLog || !method.equals("POST"))) {
             throw ApiErrors.methodNotAllowed();
         }
-        ViewEntry.Origin pod = reads.requireMemberObject(request, visible).origin().orElseThrow();
+        ViewEntry entry =
+                isLog
+                        ? reads.requireMemberObject(request, visible, this::copyForLog)
+                        : reads.requireMemberObject(request, visible);
+        ViewEntry.Origin pod = entry.origin().orElseThrow();
         if (!isLog) {
             access.requirePlace(request, pod.member());
         }
@@ -129,7 +136,37 @@ final class MemberPodHandler {
                                     query,
                                     upgradeHeaders));
                 },
-                () -> !members.isReady(pod.member()));
+                () -> !members.isReady(pod.member()),
+                List.of());
+    }
+
+    /**
+     * Chooses among the copies of a Pod template, since a client such as {@code helm test --logs}
+     * knows only the template's name. A failed copy has the most telling log, a pending one none.
+     */
+    private ViewEntry copyForLog(List<ViewEntry> copies) {
+        ViewEntry chosen =
+                Collections.min(
+                        copies,
+                        Comparator.comparing((ViewEntry copy) ->
+                                        !members.isReady(copy.origin().orElseThrow().member()))
+                                .thenComparing(copy -> !hasPhase(copy, "Failed"))
+                                .thenComparing(copy -> hasPhase(copy, "Pending"))
+                                .thenComparing(copy -> copy.object().key()));
+        ResponseWarnings.add(
+                "this is the log of %s; the pod's copies are %s"
+                        .formatted(
+                                chosen.object().key().name(),
+                                MessageText.list(
+                                        copies.stream()
+                                                .map(copy -> copy.object().key().name())
+                                                .sorted()
+                                                .toList())));
+        return chosen;
+    }
+
+    private static boolean hasPhase(ViewEntry pod, String phase) {
+        return pod.object().content().text("status", "phase").equals(phase);
     }
 
     private MemberStream open(ResourceRequest request, PodStreams.Request stream)

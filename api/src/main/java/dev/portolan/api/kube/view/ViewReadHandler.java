@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -169,14 +170,37 @@ final class ViewReadHandler {
      */
     ViewEntry requireMemberObject(ResourceRequest request, Predicate<ViewEntry> visible)
             throws InterruptedException {
+        return requireMemberObject(
+                request,
+                visible,
+                copies -> {
+                    throw ViewErrors.ambiguous(request.key(), copies);
+                });
+    }
+
+    /**
+     * Returns the member's object that a key stands for.
+     *
+     * @param choice picks one copy of a template that has several
+     */
+    ViewEntry requireMemberObject(
+            ResourceRequest request,
+            Predicate<ViewEntry> visible,
+            Function<List<ViewEntry>, ViewEntry> choice)
+            throws InterruptedException {
         ResourceKey key = request.key();
         ViewCaches.Opened view = caches.open(key.type(), key.namespace(), request.caller());
         if (readTemplate(request, key).value().isPresent()) {
-            return single(
-                            key,
-                            view.cache().findInMembers(key).stream()
-                                    .filter(visible)
-                                    .filter(entry -> entry.origin().orElseThrow().isCopy()))
+            List<ViewEntry> copies =
+                    view.cache().findInMembers(key).stream()
+                            .filter(visible)
+                            .filter(entry -> entry.origin().orElseThrow().isCopy())
+                            .toList();
+            if (copies.size() > 1) {
+                return choice.apply(copies);
+            }
+            return copies.stream()
+                    .findFirst()
                     .orElseThrow(() ->
                             ApiErrors.badRequest(
                                     "pod "

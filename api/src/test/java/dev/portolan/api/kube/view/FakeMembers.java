@@ -99,6 +99,19 @@ final class FakeMembers implements MemberObjectSource {
         return pod;
     }
 
+    /** Sets the phase of a pod in the namespace default, before any watch has started. */
+    void setPhase(String member, String name, String phase) {
+        objects.computeIfPresent(
+                member + new ResourceKey(ResourceType.PODS, Namespace.of("default"), name),
+                (_, pod) ->
+                        new MemberObject(
+                                pod.member(),
+                                pod.content()
+                                        .edit(root ->
+                                                root.withObject("/status").put("phase", phase)),
+                                pod.template()));
+    }
+
     void putCopy(String member, ResourceKey key, Document content) {
         var template =
                 new WorkloadRef(content.apiVersion(), content.kind(), key.namespace(), key.name());

@@ -106,6 +106,28 @@ class MemberPodAccessIT {
     }
 
     @Test
+    void theLogOfADuplicatedPodComesFromAFailedCopy() {
+        view.create(
+                PODS,
+                """
+                {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "test"},
+                 "spec": {"containers": [{"name": "main", "image": "x"}]}}
+                """);
+        members.putPod("alpha", "default", "test", "Pod", "test");
+        members.putPod("beta", "default", "test", "Pod", "test");
+        members.setPhase("beta", "test", "Failed");
+
+        HttpClientResponse response = view.openAsAnn(PODS + "/test/log?follow=true");
+
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.getHeader("Warning")).contains("log of test.beta", "test.alpha");
+        assertThat(members.streamRequests.getFirst().member().value()).isEqualTo("beta");
+        for (String path : List.of("/test/exec", "/web/log")) {
+            assertThat(view.get(ADMIN, PODS + path).text("message")).contains("several members");
+        }
+    }
+
+    @Test
     void aStreamChecksTheLivePodAndNotTheCachedOne() {
         assertThat(view.names(ANN, PODS)).contains("web.alpha");
         var _ = members.replacePodUnnoticed("alpha", "default", "web", "", "");
