@@ -124,7 +124,26 @@ class OperatorChartsIT {
                                 "gamma: ",
                                 "escalate on clusterroles",
                                 "bind on clusterroles",
+                                "gamma does not allow operators",
                                 "--operators"));
+    }
+
+    @Test
+    void aStuckRolloutIsReportedWithItsMembersAndReason() {
+        install("shape=ingress");
+
+        namespace
+                .control()
+                .run("set", "image", "deployment/" + release, "main=localhost/missing:1");
+
+        eventually(() ->
+                assertThat(status().out())
+                        .contains(
+                                "Deployment " + release + "/" + release,
+                                "alpha, beta: the rollout has not finished",
+                                "localhost/missing:1 cannot be pulled"));
+        assertThat(namespace.control().run("get", "deployment/" + release, "-o=yaml"))
+                .contains("still in progress in alpha and beta");
     }
 
     @Test

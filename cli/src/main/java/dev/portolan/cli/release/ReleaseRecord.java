@@ -27,12 +27,19 @@ import java.util.zip.GZIPInputStream;
  *
  * @param status Helm's word for the outcome, such as {@code deployed} or {@code failed}
  * @param manifests the objects and hooks, and the {@code crds/} of the chart without its subcharts
+ * @param failedHooks the hooks that have made the revision fail
  */
-public record ReleaseRecord(int revision, String status, List<Document> manifests) {
+public record ReleaseRecord(
+        String name,
+        int revision,
+        String status,
+        List<Document> manifests,
+        List<Document> failedHooks) {
     private static final int MAX_BYTES = 32 << 20;
 
     public ReleaseRecord {
         manifests = List.copyOf(manifests);
+        failedHooks = List.copyOf(failedHooks);
     }
 
     /** Returns the newest revision of a release; empty if it is not installed. */
@@ -71,11 +78,21 @@ public record ReleaseRecord(int revision, String status, List<Document> manifest
                                     StandardCharsets.UTF_8));
                 }
             }
+            String status = release.text("info", "status");
             return new ReleaseRecord(
+                    release.text("name"),
                     release.at("version").asInt(),
-                    release.text("info", "status"),
+                    status,
                     texts.stream()
                             .flatMap(text -> ManifestFiles.parse(where, text).stream())
+                            .toList(),
+                    release.items("hooks").stream()
+                            .filter(hook ->
+                                    status.equals("failed")
+                                            && hook.at("/last_run/phase").asText().equals("Failed"))
+                            .flatMap(hook ->
+                                    ManifestFiles.parse(where, hook.path("manifest").asText())
+                                            .stream())
                             .toList());
         } catch (IOException | IllegalArgumentException | DocumentException e) {
             throw new ClientException("cannot read " + where, e);

@@ -1,17 +1,14 @@
 package dev.portolan.cli.release;
 
-import com.google.common.net.UrlEscapers;
-
 import dev.portolan.cli.client.ControlClient;
-import dev.portolan.cli.client.KindDiscovery;
+import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.HelmMetadata;
 import dev.portolan.model.resource.Condition;
-import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.CustomKind;
 import dev.portolan.model.workload.JobOutcome;
@@ -19,12 +16,12 @@ import dev.portolan.model.workload.WorkloadRef;
 import dev.portolan.scheduler.loop.workload.PlaceableObjects;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The objects of a Helm release that have not arrived in their members, or are not ready there.
@@ -33,6 +30,13 @@ import java.util.regex.Pattern;
  * @param objects the number of objects that were checked
  */
 public record ReleaseStatus(int revision, String helmStatus, int objects, List<Problem> problems) {
+    static final String NOT_CREATED = "not in the control cluster; run `helm upgrade`";
+    static final String NOT_SELECTED = "no policy selects it; see `portolan policy suggest`";
+
+    private static final int MAX_LISTED_NOT_CREATED = 3;
+    private static final Set<ResourceType> ROLLING_TYPES =
+            Set.of(ResourceType.DEPLOYMENTS, ResourceType.STATEFUL_SETS, ResourceType.DAEMON_SETS);
+
     public ReleaseStatus {
         problems = List.copyOf(problems);
     }
@@ -40,62 +44,12 @@ public record ReleaseStatus(int revision, String helmStatus, int objects, List<P
     /** One object, such as {@code Role kube-system/leader}, and the reasons why it is missing. */
     public record Problem(String object, List<String> reasons) {}
 
-    /** Reads the release's templates and their Placements. A hook counts only while it exists. */
+    /**
+     * Reads the release's templates and their Placements. A hook counts if it exists or has failed.
+     */
     public static ReleaseStatus read(
             ControlClient client, Namespace namespace, ReleaseRecord release) {
-        var kinds = new KindDiscovery(client);
-        Map<Namespace, List<Placement>> placements = new HashMap<>();
-        List<Problem> problems = new ArrayList<>();
-        int objects = 0;
-        for (Document manifest : release.manifests()) {
-            Optional<ResourceKey> key = kinds.keyOf(manifest, namespace);
-            Optional<StoredObject> template =
-                    key.filter(found -> !found.name().isEmpty())
-                            .flatMap(found ->
-                                    client.find(
-                                                    KindDiscovery.collectionPath(manifest, found)
-                                                            + "/"
-                                                            + UrlEscapers.urlPathSegmentEscaper()
-                                                                    .escape(found.name()))
-                                            .map(content ->
-                                                    StoredObject.derived(
-                                                            found, Revision.ZERO, content)));
-            if (template.isEmpty()
-                    && (HelmMetadata.isHook(manifest)
-                            || manifest.has("spec", "ttlSecondsAfterFinished"))) {
-                continue;
-            }
-            objects++;
-            Namespace scope = key.map(ResourceKey::namespace).orElse(manifest.namespace());
-            List<String> reasons =
-                    template.map(found ->
-                                    reasons(
-                                            found,
-                                            placements.computeIfAbsent(
-                                                    scope,
-                                                    _ ->
-                                                            client
-                                                                    .list(
-                                                                            ResourceType.PLACEMENTS,
-                                                                            scope)
-                                                                    .stream()
-                                                                    .map(Placement::read)
-                                                                    .toList())))
-                            .orElse(
-                                    List.of(
-                                            "the control cluster does not have it; run `helm"
-                                                    + " upgrade` to create it"));
-            if (!reasons.isEmpty()) {
-                problems.add(
-                        new Problem(
-                                manifest.kind()
-                                        + " "
-                                        + (scope.isNone() ? "" : scope + "/")
-                                        + manifest.name(),
-                                reasons));
-            }
-        }
-        return new ReleaseStatus(release.revision(), release.status(), objects, problems);
+        return new ReleaseReader(client, namespace, release).read();
     }
 
     /**
@@ -120,7 +74,7 @@ public record ReleaseStatus(int revision, String helmStatus, int objects, List<P
         return placements.stream()
                 .filter(placement -> placement.key().equals(own))
                 .findFirst()
-                .map(ReleaseStatus::reasonsOf)
+                .map(placement -> reasonsOf(template, placement))
                 .orElseGet(() ->
                         key.type().equals(ResourceType.NAMESPACES)
                                         || key.type().equals(ResourceType.DNS_ENDPOINTS)
@@ -129,9 +83,7 @@ public record ReleaseStatus(int revision, String helmStatus, int objects, List<P
                                 ? List.of()
                                 : List.of(
                                         HelmMetadata.missingApproval(template.content())
-                                                .orElse(
-                                                        "no policy selects it; see `portolan policy"
-                                                                + " suggest`")));
+                                                .orElse(NOT_SELECTED)));
     }
 
     private static boolean brings(Placement placement, StoredObject template) {
@@ -142,32 +94,45 @@ public record ReleaseStatus(int revision, String helmStatus, int objects, List<P
                 || CustomKind.defines(template.content(), placed.apiVersion(), placed.kind());
     }
 
-    private static List<String> reasonsOf(Placement placement) {
+    private static List<String> reasonsOf(StoredObject template, Placement placement) {
         Placement.Status status = placement.status();
         List<String> reasons = new ArrayList<>();
         failing(status, Placement.SCHEDULED).ifPresent(reasons::add);
-        // Members mostly refuse an object in the same words, apart from their own names.
-        Map<String, List<String>> membersByMessage = new LinkedHashMap<>();
-        for (Placement.ClusterStatus cluster : status.clusters()) {
-            if (!cluster.message().isEmpty()) {
-                String member = cluster.cluster().value();
-                membersByMessage
-                        .computeIfAbsent(
-                                cluster.message()
-                                        .replaceAll(
-                                                "(^|(?<=: ))" + Pattern.quote(member) + ": ", ""),
-                                _ -> new ArrayList<>())
-                        .add(member);
+        Optional<String> unhealthy = failing(status, Placement.HEALTHY);
+        var messages = new MemberMessages();
+        // A copy that stays in a former member is no failure to arrive.
+        for (ClusterReplicas share : placement.spec().clusters()) {
+            for (Placement.ClusterStatus cluster : status.clusters()) {
+                if (cluster.cluster().equals(share.cluster())) {
+                    messages.add(share.cluster().value(), cluster.message());
+                    if (unhealthy.isPresent()
+                            && cluster.message().isEmpty()
+                            && cluster.ready() < share.replicas()) {
+                        messages.add(
+                                share.cluster().value(),
+                                "%d of %d replicas are ready"
+                                        .formatted(cluster.ready(), share.replicas()));
+                    }
+                }
             }
         }
-        membersByMessage.forEach(
-                (message, members) -> reasons.add(String.join(", ", members) + ": " + message));
+        reasons.addAll(messages.lines());
         if (reasons.isEmpty() && !placement.isTrue(Placement.APPLIED)) {
             reasons.add(
                     failing(status, Placement.APPLIED).orElse("it is on its way to the members"));
         }
-        failing(status, Placement.HEALTHY).ifPresent(reasons::add);
+        unhealthy.ifPresent(reasons::add);
+        if (reasons.isEmpty() && isRollingOut(template)) {
+            reasons.add("the rollout has not finished");
+        }
         return reasons;
+    }
+
+    /** Covers a rollout that no member reports, such as one that a controller has not yet seen. */
+    private static boolean isRollingOut(StoredObject template) {
+        return ROLLING_TYPES.contains(template.key().type())
+                && template.content().at("status", "observedGeneration").asLong()
+                        < template.content().at("metadata", "generation").asLong();
     }
 
     private static Optional<String> failing(Placement.Status status, String type) {
@@ -177,17 +142,57 @@ public record ReleaseStatus(int revision, String helmStatus, int objects, List<P
                 .findFirst();
     }
 
-    /** Returns the report for people. */
+    /** Returns the report for people, in which objects with the same cause share one entry. */
     public String text() {
         var text =
                 new StringBuilder(
                         "Revision %d (%s): %d of %d objects have arrived and are ready.\n"
                                 .formatted(
                                         revision, helmStatus, objects - problems.size(), objects));
+        List<String> notCreated = new ArrayList<>();
+        Map<List<String>, List<Problem>> groups = new LinkedHashMap<>();
         for (Problem problem : problems) {
-            text.append('\n').append(problem.object()).append('\n');
-            problem.reasons().forEach(reason -> text.append("  ").append(reason).append('\n'));
+            if (problem.reasons().equals(List.of(NOT_CREATED))) {
+                notCreated.add(problem.object());
+            } else {
+                // All objects that only lack permissions get the same, empty key.
+                List<String> cause =
+                        problem.reasons().stream()
+                                .filter(reason ->
+                                        MemberMessages.lackingPermission(reason).isEmpty())
+                                .toList();
+                groups.computeIfAbsent(cause, _ -> new ArrayList<>()).add(problem);
+            }
+        }
+        for (List<Problem> group : groups.values()) {
+            text.append('\n');
+            group.forEach(problem -> text.append(problem.object()).append('\n'));
+            distinctReasons(group).forEach(reason -> text.append("  ").append(reason).append('\n'));
+        }
+        if (!notCreated.isEmpty()) {
+            text.append(
+                    "\n%s: %s\n"
+                            .formatted(
+                                    MessageText.list(notCreated, MAX_LISTED_NOT_CREATED),
+                                    NOT_CREATED));
+        }
+        List<String> refusing =
+                distinctReasons(problems)
+                        .flatMap(reason -> MemberMessages.lackingPermission(reason).stream())
+                        .distinct()
+                        .sorted()
+                        .toList();
+        if (!refusing.isEmpty()) {
+            text.append(
+                    "\n%s %s not allow operators: run `portolan join NAME --operators`\n"
+                            .formatted(
+                                    MessageText.list(refusing),
+                                    refusing.size() == 1 ? "does" : "do"));
         }
         return text.toString();
+    }
+
+    private static Stream<String> distinctReasons(List<Problem> problems) {
+        return problems.stream().flatMap(problem -> problem.reasons().stream()).distinct();
     }
 }

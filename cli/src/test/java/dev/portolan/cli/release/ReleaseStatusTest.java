@@ -24,6 +24,7 @@ class ReleaseStatusTest {
                             metadata: {name: web-deployment, namespace: shop}
                             spec:
                               workload: {apiVersion: apps/v1, kind: Deployment, name: web}
+                              clusters: [{cluster: alpha}, {cluster: beta}, {cluster: gamma}]
                               dependencies: [{plural: configmaps, name: mounted}]
                             status:
                               clusters:

@@ -1,8 +1,12 @@
 package dev.portolan.members.connect;
 
+import com.google.common.base.Splitter;
+
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceType;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,6 +19,9 @@ public final class RemediationHints {
     private static final String GRANT_PERMISSION =
             "to grant that, join the member again with --operators, or create a ClusterRole there"
                     + " with the label portolan.dev/aggregate-to-member: \"true\"";
+
+    private static final String ALLOW_KIND = "to allow the kind, join with --operators";
+    private static final String NEEDS = "Portolan needs ";
 
     private static final Pattern DENIED =
             Pattern.compile("cannot \\w+ resource \"([\\w.-]+)\" in API group \"([\\w.-]*)\"");
@@ -36,14 +43,14 @@ public final class RemediationHints {
         return message.replace(
                 GRANT_PERMISSION,
                 """
-                to allow the kind, join with --operators, or run in the member: echo '{"apiVersion":"rbac.authorization.k8s.io/v1",\
+                %4$s, or run in the member: echo '{"apiVersion":"rbac.authorization.k8s.io/v1",\
                 "kind":"ClusterRole","metadata":{"name":"portolan:%1$s",\
                 "labels":{"portolan.dev/aggregate-to-member":"true"}},"rules":[\
                 {"apiGroups":["%2$s"],"resources":["%3$s"],"verbs":["get","list","watch","create","patch","delete"]},\
                 {"apiGroups":["apiextensions.k8s.io"],"resources":["customresourcedefinitions"],\
                 "resourceNames":["%1$s"],"verbs":["create","patch"]}]}' | kubectl apply -f -\
                 """
-                        .formatted(type, type.group(), type.plural()));
+                        .formatted(type, type.group(), type.plural(), ALLOW_KIND));
     }
 
     /** Returns the server's message, followed by a hint if one is known. */
@@ -53,6 +60,37 @@ public final class RemediationHints {
                         ? MessageText.abbreviate(message.replace('\n', ' '), MAX_QUOTED_CHARACTERS)
                         : message;
         return hintFor(httpCode, message).map(hint -> quoted + "; " + hint).orElse(message);
+    }
+
+    /**
+     * Splits a message into the permissions that it asks for, and the rest. A refusal that names
+     * the missing verbs is reduced to those, without the server's words and the remedy.
+     *
+     * @param message one or more hinted messages, joined by semicolons and possibly abbreviated
+     */
+    public static List<String> condense(String message) {
+        List<String> needs = new ArrayList<>();
+        List<String> rest = new ArrayList<>();
+        for (String part : Splitter.on("; ").split(message)) {
+            if (!needs.isEmpty() && part.endsWith("...") && message.endsWith(part)) {
+                break; // The start of a further refusal.
+            } else if (isMissingPermission(part) && !rest.isEmpty()) {
+                rest.removeLast();
+                needs.add(part);
+            } else if (needs.isEmpty()
+                    || !(part.equals(GRANT_PERMISSION) || part.startsWith(ALLOW_KIND))) {
+                rest.add(part);
+            }
+        }
+        if (!rest.isEmpty()) {
+            needs.add(String.join("; ", rest));
+        }
+        return needs.stream().distinct().toList();
+    }
+
+    /** Returns true for a result of {@link #condense} that {@code join --operators} resolves. */
+    public static boolean isMissingPermission(String part) {
+        return part.startsWith(NEEDS);
     }
 
     /** Returns the message for a kind that the member's API does not have. */
@@ -73,7 +111,7 @@ public final class RemediationHints {
         }
         if (httpCode == 403 && (message.contains("User \"") || isEscalation(message))) {
             return Optional.of(
-                    neededVerbs(message).map(verbs -> "Portolan needs " + verbs + "; ").orElse("")
+                    neededVerbs(message).map(verbs -> NEEDS + verbs + "; ").orElse("")
                             + GRANT_PERMISSION);
         }
         // Without bind, a binding is refused as not found until the member has its role.

@@ -4,10 +4,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.resource.MessageText;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RemediationHintsTest {
+    @Test
+    void condensingKeepsOtherProblemsAndDropsARefusalThatWasCutOff() {
+        String refusal =
+                RemediationHints.withHint(
+                        403, "User \"x\" cannot list resource \"endpoints\" in API group \"\"");
+
+        assertThat(
+                        RemediationHints.condense(
+                                MessageText.abbreviate(
+                                        "1 pod is pending; " + (refusal + "; ").repeat(20))))
+                .containsExactly(
+                        "Portolan needs the verbs get, list, watch, create, patch and delete on"
+                                + " endpoints",
+                        "1 pod is pending");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
