@@ -3,8 +3,10 @@ package dev.portolan.cli.report;
 import dev.portolan.api.grpc.v1.WorkloadReference;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.UnhealthyMember;
 import dev.portolan.model.resource.Revision;
 
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -55,6 +57,11 @@ public final class ExplainReport {
                 text.append(WrappedText.of("  ! ", cluster.cluster() + ": " + cluster.message()));
             }
         }
+        for (UnhealthyMember member : status.unhealthy()) {
+            if (placement.members().contains(member.cluster()) && member.readySince().isEmpty()) {
+                text.append(WrappedText.of("  ! ", describe(member)));
+            }
+        }
         if (status.history().size() > 1) {
             text.append("\n  history, newest first\n");
             for (Placement.Decision earlier : status.history()) {
@@ -65,6 +72,18 @@ public final class ExplainReport {
             }
         }
         return text.toString();
+    }
+
+    /** The scores do not show that the workload is unhealthy in a member that it still uses. */
+    private static String describe(UnhealthyMember member) {
+        return "%s: no replica has been ready since %s%s"
+                .formatted(
+                        member.cluster(),
+                        member.since().truncatedTo(ChronoUnit.SECONDS),
+                        member.failed()
+                                ? "; the workload has failed here, and stays until another member"
+                                      + " can take it"
+                                : "");
     }
 
     /** Returns the lines that introduce a decision, wrapped at 120 characters. */

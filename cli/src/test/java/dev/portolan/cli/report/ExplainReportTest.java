@@ -6,6 +6,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.placement.UnhealthyMember;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.Revision;
@@ -19,6 +20,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Tests the output of {@code portolan explain}. A verdict holds one cluster's scores, or the filter
@@ -120,6 +122,30 @@ class ExplainReportTest {
                         "aws-frankfurt  2 ",
                         "scores at revision 40\n",
                         "which has moved");
+    }
+
+    @Test
+    void notesThatTheWorkloadHasFailedWhereItStays() {
+        Placement placed = placement(List.of(verdict(FRA, "")), List.of());
+        List<UnhealthyMember> everywhere =
+                Stream.of(FRA, TYO)
+                        .map(member ->
+                                new UnhealthyMember(
+                                        member, "", Instant.EPOCH, Optional.empty(), true))
+                        .toList();
+        var failed =
+                new Placement(
+                        placed.namespace(),
+                        placed.name(),
+                        placed.spec(),
+                        placed.status().withUnhealthy(everywhere));
+
+        assertThat(ExplainReport.of(failed, Optional.empty(), Optional.empty(), VerdictTable.BRIEF))
+                .containsIgnoringWhitespaces(
+                        "! aws-frankfurt: no replica has been ready since 1970-01-01T00:00:00Z;"
+                                + " the workload has failed here, and stays until another member"
+                                + " can take it")
+                .doesNotContain("! gcp-tokyo");
     }
 
     @Test
