@@ -194,6 +194,22 @@ class PrinterColumnsTest {
     }
 
     @Test
+    void aMemberCountsAsReadyUpToItsShare() throws JsonProcessingException {
+        String manifest =
+                """
+                apiVersion: portolan.dev/v1alpha1
+                kind: Placement
+                metadata: {name: node-daemonset}
+                spec:
+                  workload: {apiVersion: apps/v1, kind: DaemonSet, name: node}
+                  replicas: 1
+                  clusters: [{cluster: alpha, replicas: 1}, {cluster: beta, replicas: 1}]
+                status: {clusters: [{cluster: alpha, ready: 2}, {cluster: beta, ready: 1}]}
+                """;
+        assertThat(row(KindRegistry.federation(), 0, manifest)).contains("Ready=2/2");
+    }
+
+    @Test
     void everyKindPrintsObjectThatHasOnlyName() {
         for (KindRegistry registry : List.of(KindRegistry.federation(), KindRegistry.member())) {
             for (ServedKind kind : registry.kinds()) {

@@ -71,7 +71,10 @@ record FederationStatus(
                 placements.stream()
                         .flatMap(placement ->
                                 failedConditions(
-                                                placement.namespace() + "/" + placement.name(),
+                                                (placement.namespace().isNone()
+                                                                ? ""
+                                                                : placement.namespace() + "/")
+                                                        + placement.name(),
                                                 placement.status().conditions())
                                         .limit(1))
                         .toList();
@@ -151,12 +154,7 @@ record FederationStatus(
                         .filter(share -> share.cluster().equals(member.name()))
                         .mapToInt(ClusterReplicas::replicas)
                         .sum();
-        int ready =
-                workloads.stream()
-                        .flatMap(placement -> placement.status().clusters().stream())
-                        .filter(status -> status.cluster().equals(member.name()))
-                        .mapToInt(Placement.ClusterStatus::ready)
-                        .sum();
+        int ready = workloads.stream().mapToInt(placement -> readyIn(member, placement)).sum();
         String nearest =
                 member.status().latency().stream()
                         .filter(sample ->
@@ -178,6 +176,19 @@ record FederationStatus(
                 ready,
                 assigned,
                 nearest);
+    }
+
+    /** Counts up to the member's share, which for a DaemonSet is 1 on any number of nodes. */
+    private static int readyIn(MemberCluster member, Placement placement) {
+        int ready =
+                placement.status().clusters().stream()
+                        .filter(status -> status.cluster().equals(member.name()))
+                        .mapToInt(Placement.ClusterStatus::ready)
+                        .sum();
+        return placement.spec().clusters().stream()
+                .filter(share -> share.cluster().equals(member.name()))
+                .mapToInt(ClusterReplicas::replicas)
+                .reduce(ready, Math::min);
     }
 
     private static String state(MemberCluster member, String type) {

@@ -7,6 +7,7 @@ import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -134,10 +135,18 @@ public final class CrdColumnFunctions {
      */
     private static String placementReady(Document placement) {
         int desired = placement.at("spec", "replicas").asInt();
+        // A member counts up to its share, which for a DaemonSet is 1 on any number of nodes.
+        Map<JsonNode, Integer> shares = new HashMap<>();
+        for (JsonNode share : placement.at("spec", "clusters")) {
+            shares.put(share.path("cluster"), share.path("replicas").asInt());
+        }
         int ready = 0;
         int applied = 0;
         for (JsonNode cluster : placement.at("status", "clusters")) {
-            ready += cluster.path("ready").asInt();
+            ready +=
+                    Math.min(
+                            cluster.path("ready").asInt(),
+                            shares.getOrDefault(cluster.path("cluster"), Integer.MAX_VALUE));
             applied += cluster.path("applied").asText().isEmpty() ? 0 : 1;
         }
         if (desired > 0) {
