@@ -26,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 
 /** {@code portolan explain KIND/NAME}: explains the scheduler's decision for a workload. */
@@ -94,7 +95,7 @@ public final class ExplainCommand implements Callable<Integer> {
                 .orElseThrow(() ->
                         new ClientException(
                                 revision == 0
-                                        ? notFoundMessage(client, ref.namespace())
+                                        ? notFoundMessage(client, ref)
                                         : workload + " was not placed at revision " + revision));
     }
 
@@ -130,8 +131,12 @@ public final class ExplainCommand implements Callable<Integer> {
                 .println("note: only the top-ranked clusters are shown: " + cause);
     }
 
-    private String notFoundMessage(ControlClient client, Namespace workloadNamespace) {
-        String cause = ": it does not exist or no policy selects it";
+    private String notFoundMessage(ControlClient client, WorkloadRef ref) {
+        Namespace workloadNamespace = ref.namespace();
+        String cause =
+                Set.of("Job", "Pod").contains(ref.kind())
+                        ? ": it has finished, does not exist, or no policy selects it"
+                        : ": it does not exist or no policy selects it";
         if (workloadNamespace.isNone()) {
             return workload + " has no placement" + cause;
         }

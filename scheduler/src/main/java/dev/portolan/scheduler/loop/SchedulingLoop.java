@@ -1,5 +1,6 @@
 package dev.portolan.scheduler.loop;
 
+import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
@@ -12,6 +13,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.model.workload.WorkloadRef;
 import dev.portolan.scheduler.loop.cache.ChangeTracker;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
 import dev.portolan.scheduler.loop.cache.InFlightPlacements;
@@ -254,12 +256,40 @@ public final class SchedulingLoop {
         retries.schedule(placement, releasesCapacity, now);
     }
 
-    /** Returns the event to record if the input reports a successful commit. */
+    /** Returns the event to record if the input reports the outcome of a commit. */
     private static Optional<SchedulingEffect> eventAfterCommit(SchedulingInput input) {
-        return input instanceof SchedulingInput.CommitCompleted completed
-                        && completed.outcome() instanceof PlanCommitter.Committed
-                        && !completed.effect().isRepeat()
-                ? Optional.of(completed.effect().event())
+        if (!(input instanceof SchedulingInput.CommitCompleted(var commit, var outcome))) {
+            return Optional.empty();
+        }
+        return switch (outcome) {
+            case PlanCommitter.Committed _ ->
+                    commit.isRepeat() ? Optional.empty() : Optional.of(commit.event());
+            case PlanCommitter.Refused(var shortages) ->
+                    refusalEvent(
+                            commit,
+                            shortages.getFirst().cluster()
+                                    + " has too little free "
+                                    + shortages.getFirst().resource());
+            case PlanCommitter.OverQuota(var violations) ->
+                    refusalEvent(commit, violations.getFirst().toString());
+            case PlanCommitter.Stale _ -> Optional.empty();
+        };
+    }
+
+    /**
+     * The next decision avoids a refusal, except for a Job or a Pod that is adopted where it runs,
+     * because it would run twice anywhere else.
+     */
+    private static Optional<SchedulingEffect> refusalEvent(
+            SchedulingEffect.Commit commit, String cause) {
+        StoredObject template = commit.event().involvedObject();
+        return WorkloadRef.of(template).runsOnce()
+                ? Optional.of(
+                        new SchedulingEffect.RecordEvent(
+                                template,
+                                EventSink.Severity.Warning,
+                                "NotReserved",
+                                "it waits for its reservation: " + cause))
                 : Optional.empty();
     }
 

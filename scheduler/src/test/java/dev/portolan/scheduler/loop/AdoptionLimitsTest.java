@@ -29,6 +29,7 @@ class AdoptionLimitsTest {
                             aPolicy("all")
                                     .selecting("apps/v1", "Deployment")
                                     .selecting("apps/v1", "StatefulSet")
+                                    .selecting("batch/v1", "Job")
                                     .dividing(ReplicaRule.Division.Even));
 
     @Test
@@ -82,6 +83,22 @@ class AdoptionLimitsTest {
 
         assertThat(harness.replicasByCluster(WEB)).isEqualTo(Map.of("fra", 1));
         assertThat(placement(WEB).status().reason()).contains("1 replica is unplaced");
+    }
+
+    @Test
+    void aJobThatNoLongerFitsWhereItRunsWaitsAndSaysWhy() {
+        Document job =
+                deployment("batch", 1, "12")
+                        .edit(root ->
+                                root.put("apiVersion", "batch/v1")
+                                        .put("kind", "Job")
+                                        .withObject("/spec")
+                                        .remove("replicas"));
+        harness.apply(
+                running("fra", "batch-job", 1), aCluster("lon").withCores(64).document(), job);
+
+        assertThat(harness.findPlacement("batch-job")).isEmpty();
+        assertThat(harness.events.getLast().message()).endsWith("fra has too little free cpu");
     }
 
     private Placement placement(String name) {
