@@ -229,7 +229,8 @@ class PropagationControlsIT {
                 assertThat(unmanagedMillicores())
                         .isGreaterThanOrEqualTo(unmanagedMillicores + 700));
         eventually(() ->
-                assertThat(memberEvents("Released")).anyMatch(event -> event.contains("kept/web")));
+                assertThat(control.events("Released"))
+                        .anyMatch(event -> event.contains("the copy in gcp-london stays")));
         assertThat(london.pods()).hasSize(1).isEqualTo(pods);
     }
 

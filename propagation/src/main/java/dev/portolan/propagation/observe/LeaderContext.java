@@ -12,7 +12,6 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.propagation.apply.CopyKey;
-import dev.portolan.propagation.apply.DesiredObject;
 import dev.portolan.propagation.desired.FederationFeed;
 import dev.portolan.propagation.desired.FederationSnapshot;
 
@@ -47,10 +46,10 @@ public record LeaderContext(
     /** Records an event about a copy on its template, or else on its member. */
     public void recordOnCopy(
             CopyKey copy, EventSink.Severity severity, String reason, String message) {
-        Optional<DesiredObject> desired =
-                feed.current().flatMap(snapshot -> snapshot.desired(copy.object()));
-        if (desired.isPresent()) {
-            events.record(desired.get().template(), severity, reason, message);
+        Optional<StoredObject> template =
+                feed.current().flatMap(snapshot -> snapshot.objects().find(copy.object()));
+        if (template.isPresent()) {
+            events.record(template.get(), severity, reason, message);
         } else {
             recordOnMember(copy.member(), severity, reason, copy.object() + ": " + message);
         }
