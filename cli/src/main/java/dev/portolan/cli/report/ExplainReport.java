@@ -82,7 +82,7 @@ public final class ExplainReport {
                         member.since().truncatedTo(ChronoUnit.SECONDS),
                         member.failed()
                                 ? "; the workload has failed here, and stays until another member"
-                                      + " can take it"
+                                        + " can take it"
                                 : "");
     }
 
