@@ -193,7 +193,13 @@ class OwnershipIT {
                 type,
                 fra.find(type, "shop", "web")
                         .orElseThrow()
-                        .edit(root -> root.withObject("/data").put("generated", "c")));
+                        .edit(root -> {
+                            root.withObject("/data").put("generated", "c");
+                            root.withArray("/metadata/managedFields")
+                                    .addObject()
+                                    .put("manager", "operator")
+                                    .withObject("/fieldsV1/f:data/f:generated");
+                        }));
 
         delete(ResourceType.PLACEMENTS);
 

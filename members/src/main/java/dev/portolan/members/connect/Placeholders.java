@@ -8,12 +8,12 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.workload.ObjectReferences;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Finds the empty values of a manifest that the member has filled, such as a Secret's key or a
@@ -65,29 +65,28 @@ public final class Placeholders {
     }
 
     /**
-     * Returns true for a ConfigMap or Secret with a value that Portolan has not written, and so
-     * could not restore. A ServiceAccount's token does not count, because the member issues a new
-     * one.
+     * Returns true for a ConfigMap or Secret with a value that only another field manager has
+     * written, so that Portolan could not restore it. A ServiceAccount's token does not count,
+     * because the member issues a new one.
      *
      * @param live the object with its {@code managedFields}
      */
     public static boolean hasDataOfOthers(Document live) {
-        List<JsonNode> ours =
-                live.items("metadata", "managedFields").stream()
-                        .filter(manager ->
-                                manager.path("manager")
-                                        .asText()
-                                        .equals(ManagedMetadata.FIELD_MANAGER))
-                        .toList();
+        Set<String> ours = new HashSet<>();
+        Set<String> others = new HashSet<>();
+        for (JsonNode manager : live.items("metadata", "managedFields")) {
+            Set<String> keys =
+                    manager.path("manager").asText().equals(ManagedMetadata.FIELD_MANAGER)
+                            ? ours
+                            : others;
+            for (String map : List.of("f:data", "f:binaryData", "f:stringData")) {
+                manager.path("fieldsV1").path(map).fieldNames().forEachRemaining(keys::add);
+            }
+        }
+        others.remove("."); // the map itself
         return live.apiVersion().equals("v1")
                 && !live.text("type").equals(ObjectReferences.TOKEN_TYPE)
-                && Stream.of("data", "binaryData")
-                        .map(AppliedField.root(live.node(), live)::field)
-                        .flatMap(data ->
-                                data.live()
-                                        .propertyStream()
-                                        .map(entry -> data.field(entry.getKey())))
-                        .anyMatch(value -> ours.stream().noneMatch(value::isOwnedBy));
+                && !ours.containsAll(others);
     }
 
     private static boolean isCustom(Document manifest) {

@@ -8,6 +8,8 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.resource.Document;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PlaceholdersTest {
     @Test
@@ -26,6 +28,28 @@ class PlaceholdersTest {
 
         assertThat(Placeholders.omitFilled(manifest, live))
                 .isEqualTo(json("{'apiVersion': 'v1', 'data': {'emptied': '', 'edited': 'a'}}"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Opaque, data, generated, true",
+        "Opaque, stringData, generated, true",
+        "Opaque, data, shared, false",
+        "kubernetes.io/service-account-token, data, token, false"
+    })
+    void onlyAValueThatPortolanCouldNotRestoreIsAnothersData(
+            String type, String map, String key, boolean expected) {
+        Document live =
+                json(
+                        """
+                        {'apiVersion': 'v1', 'type': '%s', 'data': {'shared': 'x', 'injected': 'x'},
+                         'metadata': {'managedFields': [
+                           {'manager': 'issuer', 'fieldsV1': {'f:%s': {'.': {}, 'f:%s': {}}}},
+                           {'manager': '%s', 'fieldsV1': {'f:data': {'f:shared': {}}}}]}}
+                        """
+                                .formatted(type, map, key, ManagedMetadata.FIELD_MANAGER));
+
+        assertThat(Placeholders.hasDataOfOthers(live)).isEqualTo(expected);
     }
 
     @Test
