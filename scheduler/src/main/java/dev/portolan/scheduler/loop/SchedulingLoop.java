@@ -265,13 +265,15 @@ public final class SchedulingLoop {
             case PlanCommitter.Committed _ ->
                     commit.isRepeat() ? Optional.empty() : Optional.of(commit.event());
             case PlanCommitter.Refused(var shortages) ->
-                    refusalEvent(
-                            commit,
-                            shortages.getFirst().cluster()
-                                    + " has too little free "
-                                    + shortages.getFirst().resource());
+                    shortages.stream()
+                            .findFirst()
+                            .map(first ->
+                                    first.cluster() + " has too little free " + first.resource())
+                            .flatMap(cause -> refusalEvent(commit, cause));
             case PlanCommitter.OverQuota(var violations) ->
-                    refusalEvent(commit, violations.getFirst().toString());
+                    violations.stream()
+                            .findFirst()
+                            .flatMap(first -> refusalEvent(commit, first.toString()));
             case PlanCommitter.Stale _ -> Optional.empty();
         };
     }
