@@ -12,6 +12,7 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.CustomKind;
 import dev.portolan.model.workload.JobOutcome;
+import dev.portolan.model.workload.RolloutHistory;
 import dev.portolan.model.workload.WorkloadRef;
 import dev.portolan.scheduler.loop.workload.PlaceableObjects;
 
@@ -20,7 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -34,8 +34,6 @@ public record ReleaseStatus(int revision, String helmStatus, int objects, List<P
     static final String NOT_SELECTED = "no policy selects it; see `portolan policy suggest`";
 
     private static final int MAX_LISTED_NOT_CREATED = 3;
-    private static final Set<ResourceType> ROLLING_TYPES =
-            Set.of(ResourceType.DEPLOYMENTS, ResourceType.STATEFUL_SETS, ResourceType.DAEMON_SETS);
 
     public ReleaseStatus {
         problems = List.copyOf(problems);
@@ -130,7 +128,7 @@ public record ReleaseStatus(int revision, String helmStatus, int objects, List<P
 
     /** Covers a rollout that no member reports, such as one that a controller has not yet seen. */
     private static boolean isRollingOut(StoredObject template) {
-        return ROLLING_TYPES.contains(template.key().type())
+        return RolloutHistory.WORKLOAD_TYPES.contains(template.key().type())
                 && template.content().at("status", "observedGeneration").asLong()
                         < template.content().at("metadata", "generation").asLong();
     }

@@ -3,11 +3,17 @@ package dev.portolan.model.workload;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 
+import java.util.Set;
+
 /**
  * The metadata of the rollout history that the control cluster keeps for workloads. None of it is
  * propagated: each member numbers its own revisions.
  */
 public final class RolloutHistory {
+    /** The workloads that replace their pods in a rollout. */
+    public static final Set<ResourceType> WORKLOAD_TYPES =
+            Set.of(ResourceType.DEPLOYMENTS, ResourceType.STATEFUL_SETS, ResourceType.DAEMON_SETS);
+
     /** The annotation with the revision of a Deployment or ReplicaSet, as in Kubernetes. */
     public static final String DEPLOYMENT_REVISION = "deployment.kubernetes.io/revision";
 

@@ -12,6 +12,7 @@ import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.PodRequest;
+import dev.portolan.model.workload.RolloutHistory;
 import dev.portolan.model.workload.StatefulSetOrdinals;
 import dev.portolan.propagation.apply.DesiredObject;
 import dev.portolan.propagation.apply.OverrideFailure;
@@ -38,9 +39,6 @@ import java.util.stream.Stream;
  * assigns each member a share of a workload's replicas. Pure.
  */
 final class PlacementStatusBuilder {
-    private static final Set<ResourceType> ROLLING_TYPES =
-            Set.of(ResourceType.DEPLOYMENTS, ResourceType.STATEFUL_SETS, ResourceType.DAEMON_SETS);
-
     private final Placement placement;
 
     /** The key of the placed object. */
@@ -209,7 +207,7 @@ final class PlacementStatusBuilder {
     private List<String> rolloutProblems(WorkloadReport report, Document copy) {
         List<String> problems = new ArrayList<>();
         if (report.replicas() - report.updated() > StatefulSetOrdinals.partition(copy)
-                && ROLLING_TYPES.contains(workload.type())
+                && RolloutHistory.WORKLOAD_TYPES.contains(workload.type())
                 && !copy.text("spec", "updateStrategy", "type").equals("OnDelete")) {
             problems.add("the rollout has not finished");
         }

@@ -9,9 +9,9 @@ import dev.portolan.model.policy.RolloutRule;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.rollout.Rollout;
+import dev.portolan.model.workload.RolloutHistory;
 import dev.portolan.propagation.apply.DesiredObject;
 import dev.portolan.propagation.apply.PlacedWorkload;
 
@@ -22,15 +22,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 
 /** Decides whether a workload is staged, and reads its versions. Pure. */
 final class StagedWorkloadReader {
     private static final Logger LOG = LoggerFactory.getLogger(StagedWorkloadReader.class);
-
-    private static final Set<ResourceType> STAGED_TYPES =
-            Set.of(ResourceType.DEPLOYMENTS, ResourceType.STATEFUL_SETS, ResourceType.DAEMON_SETS);
 
     /** The decoded policies, by the identity of their documents; empty if one is invalid. */
     private static final Cache<Document, Optional<Policy>> POLICIES =
@@ -57,7 +53,7 @@ final class StagedWorkloadReader {
     Optional<StagedWorkload> read(PlacedWorkload placed, List<StoredObject> stagingPolicies) {
         Placement placement = placed.placement();
         DesiredObject desired = unstaged.apply(placed.workload()).orElse(null);
-        if (desired == null || !STAGED_TYPES.contains(desired.key().type())) {
+        if (desired == null || !RolloutHistory.WORKLOAD_TYPES.contains(desired.key().type())) {
             return Optional.empty();
         }
         Document template = desired.template().content();
