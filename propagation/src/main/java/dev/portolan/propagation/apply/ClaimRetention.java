@@ -16,9 +16,9 @@ import java.util.Optional;
  * longer placed on a member. The member's copy is scaled to zero, and deleted only when its
  * template, the original in the control cluster, is deleted. Pure.
  *
- * <p>The template's last word counts. If that is {@code Retain}, a copy that still says {@code
- * Delete} is stopped and corrected before it is deleted. That alone is not enough: Kubernetes
- * updates the owner references only of claims that have a pod, so see {@link #release}.
+ * <p>The template's last word counts. If that is {@code Retain}, or is no longer known, a copy that
+ * says {@code Delete} is stopped and corrected before it is deleted. That alone is not enough:
+ * Kubernetes updates the owner references only of claims that have a pod, so see {@link #release}.
  */
 public final class ClaimRetention {
     static final String REASON = "is stopped and keeps its claims until the StatefulSet is deleted";
@@ -41,6 +41,11 @@ public final class ClaimRetention {
                 && !deletesClaims(object);
     }
 
+    /** Returns true for a StatefulSet whose claims go with it. */
+    static boolean deletesClaims(ResourceKey key, Document object) {
+        return key.type().equals(ResourceType.STATEFUL_SETS) && deletesClaims(object);
+    }
+
     private static boolean deletesClaims(Document statefulSet) {
         return statefulSet.text("spec", POLICY_FIELD, "whenDeleted").equals("Delete");
     }
@@ -52,19 +57,20 @@ public final class ClaimRetention {
         }
         // A controller that has not seen the correction may still make the copy the claims' owner.
         return deletesClaims(copy)
-                ? context.desiredState().templateExists(key) || templateRetains(key, context)
+                ? context.desiredState().templateExists(key) || mustKeepClaims(key, copy, context)
                 : isStopped(copy)
                         && copy.at("status", "observedGeneration").asLong()
                                 < copy.at("metadata", "generation").asLong();
     }
 
-    private static boolean templateRetains(ResourceKey key, ApplyContext context) {
-        return context.desiredState()
-                .templates()
-                .apply(key)
-                .or(() -> context.controls().keptDeletion().apply(key))
-                .filter(template -> retainsClaims(key, template.content()))
-                .isPresent();
+    private static boolean mustKeepClaims(ResourceKey key, Document copy, ApplyContext context) {
+        return !copy.items("spec", "volumeClaimTemplates").isEmpty()
+                && context.desiredState()
+                        .templates()
+                        .apply(key)
+                        .or(() -> context.controls().keptDeletion().apply(key))
+                        .filter(template -> deletesClaims(template.content()))
+                        .isEmpty();
     }
 
     /** Returns the merge patch that ends a copy's ownership of a claim, if it is an owner. */
@@ -86,7 +92,7 @@ public final class ClaimRetention {
     /** Returns the write for a copy that {@linkplain #forbidsDelete may not be deleted}, if any. */
     static Optional<CopyPlan.Apply> planStop(
             ResourceKey key, Document copy, ApplyContext context, FederationUid federation) {
-        boolean isOutdated = deletesClaims(copy) && templateRetains(key, context);
+        boolean isOutdated = deletesClaims(copy) && mustKeepClaims(key, copy, context);
         if (isStopped(copy) && !isOutdated) {
             return Optional.empty();
         }

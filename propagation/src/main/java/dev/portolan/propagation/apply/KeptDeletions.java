@@ -23,7 +23,7 @@ import java.util.function.Function;
 /**
  * The recently deleted templates, policies and Placements that asked to keep their copies. A user
  * may ask for that and delete the template at once, before the copies have their {@link KeepMark}.
- * The same holds for a StatefulSet that retains its claims; see {@link ClaimRetention}.
+ * StatefulSets that asked to delete their claims are here too; see {@link ClaimRetention}.
  * Thread-safe.
  */
 public final class KeptDeletions {

@@ -31,7 +31,7 @@ public record MemberFacts(
         Set<ResourceKey> usedObjects,
         Set<ResourceKey> orphanedWorkloads) {
     public static final MemberFacts NONE =
-            new MemberFacts(Set.of(), Map.of(), Map.of(), Map.of(), Map.of(), Set.of());
+            new MemberFacts(Set.of(), Map.of(), Map.of(), Map.of(), Map.of(), Set.of(), Set.of());
 
     public MemberFacts {
         syncedTypes = Set.copyOf(syncedTypes);
@@ -41,23 +41,5 @@ public record MemberFacts(
         volumeClaims = Map.copyOf(volumeClaims);
         usedObjects = PersistentSet.copyOf(usedObjects);
         orphanedWorkloads = PersistentSet.copyOf(orphanedWorkloads);
-    }
-
-    /** Creates the facts of a member without orphaned pods. */
-    public MemberFacts(
-            Set<ResourceType> syncedTypes,
-            Map<ResourceType, String> unwatchableTypes,
-            Map<ResourceKey, String> autoscalers,
-            Map<String, Integer> adoptable,
-            Map<String, List<String>> volumeClaims,
-            Set<ResourceKey> usedObjects) {
-        this(
-                syncedTypes,
-                unwatchableTypes,
-                autoscalers,
-                adoptable,
-                volumeClaims,
-                usedObjects,
-                Set.of());
     }
 }

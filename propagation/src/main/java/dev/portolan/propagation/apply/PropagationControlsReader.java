@@ -145,11 +145,11 @@ public record PropagationControlsReader(
                 || !(isPlaced || objects.apply(key).filter(JobOutcome::isFinished).isPresent());
     }
 
-    /** Returns true if a deleted object bears on the wish to keep some copies or their claims. */
+    /** Returns true if a deleted object bears on whether some copies or their claims stay. */
     boolean concernsKeeping(StoredObject object) {
         if (!object.key().type().equals(ResourceType.PLACEMENTS)) {
             return ControlSettings.of(object).onDelete().isPresent()
-                    || ClaimRetention.retainsClaims(object.key(), object.content());
+                    || ClaimRetention.deletesClaims(object.key(), object.content());
         }
         try {
             Placement placement = Placement.read(object.content());

@@ -33,6 +33,7 @@ abstract class ApplyPlannerFixture {
     final Map<ResourceKey, String> autoscalers = new HashMap<>();
     final Map<Namespace, StoredObject> namespaces = new HashMap<>();
     boolean templatesExist;
+    Document templateContent = Document.empty();
     PropagationControls controls = PropagationControls.NONE;
     NamespaceHolds holds = NamespaceHolds.NONE;
 
@@ -68,7 +69,8 @@ abstract class ApplyPlannerFixture {
                 derived,
                 liveObjects,
                 replicaCounts,
-                new MemberFacts(synced, Map.of(), autoscalers, Map.of(), Map.of(), Set.of()),
+                new MemberFacts(
+                        synced, Map.of(), autoscalers, Map.of(), Map.of(), Set.of(), Set.of()),
                 AdoptionScope.NONE,
                 controls);
     }
@@ -82,7 +84,7 @@ abstract class ApplyPlannerFixture {
             return Optional.ofNullable(namespaces.get(Namespace.of(key.name())));
         }
         return templatesExist && !key.type().equals(ResourceType.CUSTOM_RESOURCE_DEFINITIONS)
-                ? Optional.of(StoredObject.derived(key, Revision.ZERO, Document.empty()))
+                ? Optional.of(StoredObject.derived(key, Revision.ZERO, templateContent))
                 : Optional.empty();
     }
 

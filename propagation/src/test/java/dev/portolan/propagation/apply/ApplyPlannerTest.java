@@ -15,11 +15,13 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 
 import org.junit.jupiter.api.Test;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -91,6 +93,7 @@ class ApplyPlannerTest extends ApplyPlannerFixture {
                                         .put("whenDeleted", "Delete")
                                         .put("whenScaled", "Delete"));
         templatesExist = true;
+        templateContent = template;
         place(ResourceType.STATEFUL_SETS, template, 1, LON);
         liveObjects.put(db, render(db, 1));
         assertThat(plan().deletes()).isEmpty();
@@ -109,6 +112,32 @@ class ApplyPlannerTest extends ApplyPlannerFixture {
         desiredObjects.clear();
         assertThat(plan().deletes()).as("without a policy").isEmpty();
         templatesExist = false;
+        controls =
+                new PropagationControls(
+                        Map.of(),
+                        Set.of(),
+                        Set.of(),
+                        (_, _) -> Optional.empty(),
+                        _ -> false,
+                        _ -> Optional.of(StoredObject.derived(db, Revision.ZERO, template)));
+        assertThat(plan().deletes()).containsExactly(db);
+    }
+
+    @Test
+    void aCopyKeepsItsClaimsIfItsDeletedTemplateIsForgotten() {
+        ResourceKey db = key(ResourceType.STATEFUL_SETS, "db");
+        String policy = "persistentVolumeClaimRetentionPolicy";
+        liveObjects.put(
+                db,
+                statefulSet("db")
+                        .edit(root ->
+                                root.withObject("/spec/" + policy).put("whenDeleted", "Delete")));
+
+        assertThat(plan().deletes()).isEmpty();
+        Document corrected = plan().applies().getFirst().body();
+        assertThat(corrected.text("spec", policy, "whenDeleted")).isEqualTo("Retain");
+
+        liveObjects.put(db, corrected);
         assertThat(plan().deletes()).containsExactly(db);
     }
 

@@ -46,7 +46,13 @@ class ApplyStateMachineTest {
     private final Map<ResourceKey, Document> liveObjects = new HashMap<>();
     private MemberFacts facts =
             new MemberFacts(
-                    Set.of(SETTINGS.type()), Map.of(), Map.of(), Map.of(), Map.of(), Set.of());
+                    Set.of(SETTINGS.type()),
+                    Map.of(),
+                    Map.of(),
+                    Map.of(),
+                    Map.of(),
+                    Set.of(),
+                    Set.of());
     private Document template = configMap("settings");
     private CopyState state = CopyState.EMPTY;
 
@@ -158,6 +164,7 @@ class ApplyStateMachineTest {
                         Map.of(),
                         Map.of(),
                         Map.of(),
+                        Set.of(),
                         Set.of());
         assertThat(
                         ApplyStateMachine.checkPrerequisites(

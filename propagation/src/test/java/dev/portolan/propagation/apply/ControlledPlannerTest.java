@@ -467,6 +467,7 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
                         Map.of(),
                         Map.of(),
                         Map.of(),
+                        Set.of(),
                         Set.of()),
                 AdoptionScope.NONE,
                 snapshot.controls());

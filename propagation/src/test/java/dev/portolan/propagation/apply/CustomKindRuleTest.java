@@ -153,7 +153,13 @@ class CustomKindRuleTest {
                 live,
                 Map.of(),
                 new MemberFacts(
-                        desired.types(), unwatchable, autoscalers, Map.of(), Map.of(), Set.of()),
+                        desired.types(),
+                        unwatchable,
+                        autoscalers,
+                        Map.of(),
+                        Map.of(),
+                        Set.of(),
+                        Set.of()),
                 AdoptionScope.NONE,
                 PropagationControls.NONE);
     }

@@ -137,7 +137,7 @@ public final class FullControlsReader {
             deleted.invalidate(object.key());
         } else if (event.type() == WatchEvent.Type.DELETED
                 && (concernsKeeping(object)
-                        || ClaimRetention.retainsClaims(object.key(), object.content()))) {
+                        || ClaimRetention.deletesClaims(object.key(), object.content()))) {
             deleted.put(object.key(), object);
         }
     }

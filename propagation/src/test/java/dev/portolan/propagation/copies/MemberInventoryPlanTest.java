@@ -35,6 +35,7 @@ class MemberInventoryPlanTest {
                         Map.of(),
                         Map.of(),
                         Map.of(),
+                        Set.of(),
                         Set.of());
         Document member =
                 Document.parse(

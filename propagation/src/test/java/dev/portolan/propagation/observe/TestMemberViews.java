@@ -91,7 +91,13 @@ public final class TestMemberViews {
         return withFacts(
                 ready(member),
                 new MemberFacts(
-                        Set.of(key.type()), Map.of(), Map.of(), Map.of(), Map.of(), Set.of()));
+                        Set.of(key.type()),
+                        Map.of(),
+                        Map.of(),
+                        Map.of(),
+                        Map.of(),
+                        Set.of(),
+                        Set.of()));
     }
 
     /** Returns a Ready member that refuses all pods of a workload beyond {@code accepted}. */

@@ -118,6 +118,7 @@ class MemberClusterStatusBuilderTest {
                         Map.of(),
                         Map.of(),
                         claims,
+                        Set.of(),
                         Set.of());
         MemberView withClaim = TestMemberViews.withFacts(TestMemberViews.ready(FRA), facts);
         MemberView withoutClaim =

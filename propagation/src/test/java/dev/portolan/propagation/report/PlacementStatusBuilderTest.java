@@ -64,7 +64,13 @@ class PlacementStatusBuilderTest {
     void isHealthyAtAnAutoscalersCountBelowTheShare() {
         var facts =
                 new MemberFacts(
-                        Set.of(), Map.of(), Map.of(WEB, "web"), Map.of(), Map.of(), Set.of());
+                        Set.of(),
+                        Map.of(),
+                        Map.of(WEB, "web"),
+                        Map.of(),
+                        Map.of(),
+                        Set.of(),
+                        Set.of());
         views.put(FRA, TestMemberViews.withFacts(TestMemberViews.running(FRA, WEB, 1), facts));
         assertThat(condition(updateStatus(), Placement.HEALTHY).isTrue())
                 .as("before the share is applied")
