@@ -230,7 +230,12 @@ final class ControllerDriver<K> {
                 while (!ended && isLeaderIn(term)) {
                     queue.pollOverdue(nowNanos()).ifPresent(this::interrupt);
                     startDue();
-                    wakeNanos = queue.nextWakeNanos();
+                    // No reconciliation that starts later can be overdue before then, so none has
+                    // to wake this thread.
+                    wakeNanos =
+                            Math.min(
+                                    queue.nextWakeNanos(),
+                                    nowNanos() + ReconcileQueue.TIMEOUT.toNanos());
                     TimeUnit.NANOSECONDS.timedWait(ControllerDriver.this, wakeNanos - nowNanos());
                 }
             }
