@@ -5,8 +5,6 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 
-import java.util.Set;
-
 /**
  * The finalizer with which {@code --cascade=orphan} reaches the members. The API adds it when it
  * deletes a placed workload. Propagation deletes the copies without their pods, and then removes
@@ -15,20 +13,10 @@ import java.util.Set;
 public final class OrphanFinalizer {
     public static final String NAME = "portolan.dev/orphan-pods";
 
-    private static final Set<ResourceType> TYPES =
-            Set.of(
-                    ResourceType.DEPLOYMENTS,
-                    ResourceType.STATEFUL_SETS,
-                    ResourceType.DAEMON_SETS,
-                    ResourceType.REPLICA_SETS,
-                    ResourceType.REPLICATION_CONTROLLERS,
-                    ResourceType.JOBS,
-                    ResourceType.CRON_JOBS);
-
     private OrphanFinalizer() {}
 
     public static boolean appliesTo(ResourceType type) {
-        return TYPES.contains(type);
+        return PodTemplatePaths.of(type).isPresent() && !type.equals(ResourceType.PODS);
     }
 
     /**

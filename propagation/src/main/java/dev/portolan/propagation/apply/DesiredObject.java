@@ -16,6 +16,7 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.volume.GateContainer;
 import dev.portolan.model.workload.JobOutcome;
+import dev.portolan.model.workload.PodTemplatePaths;
 import dev.portolan.model.workload.StatefulSetOrdinals;
 import dev.portolan.model.workload.WorkloadInterpreter;
 
@@ -64,21 +65,13 @@ public record DesiredObject(
      */
     public record CustomWorkload(WorkloadInterpreter interpreter, boolean mountsClaims) {}
 
-    private static final Set<ResourceType> SCALABLE_TYPES =
+    /** The built-in types with {@code spec.replicas}. */
+    public static final Set<ResourceType> SCALABLE_TYPES =
             Set.of(
                     ResourceType.DEPLOYMENTS,
                     ResourceType.STATEFUL_SETS,
                     ResourceType.REPLICA_SETS,
                     ResourceType.REPLICATION_CONTROLLERS);
-    private static final Set<ResourceType> WORKLOAD_TYPES =
-            Set.of(
-                    ResourceType.DEPLOYMENTS,
-                    ResourceType.STATEFUL_SETS,
-                    ResourceType.REPLICA_SETS,
-                    ResourceType.REPLICATION_CONTROLLERS,
-                    ResourceType.DAEMON_SETS,
-                    ResourceType.JOBS,
-                    ResourceType.PODS);
 
     public DesiredObject {
         shares = Map.copyOf(shares);
@@ -198,7 +191,7 @@ public record DesiredObject(
 
     /** Returns true if the type is built in and its objects run pods. */
     public static boolean isWorkload(ResourceType type) {
-        return WORKLOAD_TYPES.contains(type);
+        return PodTemplatePaths.of(type).isPresent() && !type.equals(ResourceType.CRON_JOBS);
     }
 
     /**

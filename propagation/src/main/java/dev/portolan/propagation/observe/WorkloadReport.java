@@ -16,7 +16,6 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The observed state of a propagated object in one member cluster. Pod counts come from the kind's
@@ -109,7 +108,7 @@ public record WorkloadReport(
             Optional<UnschedulablePods> unschedulable) {
         long generation = live.at("metadata", "generation").asLong();
         boolean generationObserved =
-                !REPORTS_GENERATION.contains(key.type())
+                !reportsGeneration(key.type())
                         || live.at("status", "observedGeneration").asLong() >= generation;
         Counts counts = counts(key.type(), live);
         return new WorkloadReport(
@@ -179,19 +178,12 @@ public record WorkloadReport(
         static final Counts NONE = new Counts(0, 0, 0, 0, 0);
     }
 
-    private static final Set<ResourceType> REPORTS_GENERATION =
-            Set.of(
-                    ResourceType.DEPLOYMENTS,
-                    ResourceType.STATEFUL_SETS,
-                    ResourceType.REPLICA_SETS,
-                    ResourceType.REPLICATION_CONTROLLERS,
-                    ResourceType.DAEMON_SETS);
+    private static boolean reportsGeneration(ResourceType type) {
+        return DesiredObject.SCALABLE_TYPES.contains(type) || type.equals(ResourceType.DAEMON_SETS);
+    }
 
     private static Counts counts(ResourceType type, Document live) {
-        if (type.equals(ResourceType.DEPLOYMENTS)
-                || type.equals(ResourceType.STATEFUL_SETS)
-                || type.equals(ResourceType.REPLICA_SETS)
-                || type.equals(ResourceType.REPLICATION_CONTROLLERS)) {
+        if (DesiredObject.SCALABLE_TYPES.contains(type)) {
             return new Counts(
                     live.at("spec", "replicas").asInt(1),
                     statusCount(live, "replicas"),
