@@ -82,6 +82,16 @@ class RemoteCommandsIT {
                 kind: MemberCluster
                 metadata: {name: edge}
                 spec: {mode: Pull, credentialsRef: {namespace: portolan-system, name: member-edge}}
+                ---
+                apiVersion: portolan.dev/v1alpha1
+                kind: ClusterPlacementPolicy
+                metadata: {name: classes}
+                spec: {resourceSelectors: [{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, name: batch}]}
+                ---
+                apiVersion: scheduling.k8s.io/v1
+                kind: PriorityClass
+                metadata: {name: batch}
+                value: 1
                 """);
         Files.writeString(directory.resolve("new.yaml"), DEPLOYMENT.formatted("new"));
         Files.writeString(directory.resolve("Corefile"), "example.org {\n  whoami\n}\n");
@@ -111,6 +121,7 @@ class RemoteCommandsIT {
                     explain deployment/web                   | /current/verdicts/0/cluster
                     explain deploy/web                       | /current/verdicts/0/cluster
                     explain deployments.v1.apps/web          | /current/verdicts/0/cluster
+                    explain pc/batch                         | /current/verdicts/0/cluster
                     what-if scale deployments.apps/web 3     | /changes/0/workload/name
                     place -f DIR/new.yaml --dry-run          | /clusters/0/cluster
                     what-if lose MEMBER                      | /changes/0/workload/name

@@ -36,6 +36,7 @@ class OrphanedPodsTest {
     private final ModelMember fra = new ModelMember(FRA);
     private final ModelMember lon = new ModelMember(LON);
     private final ModelFederation federation;
+    private String policy = "";
 
     OrphanedPodsTest() {
         for (ClusterName name : List.of(FRA, LON)) {
@@ -136,6 +137,35 @@ class OrphanedPodsTest {
         assertThat(finding(STATEFUL_SET)).contains("orphaned pods");
     }
 
+    @Test
+    void noCopyAdoptsThemInAMemberThatThePolicyMayNotUse() {
+        Map.of(
+                        ResourceType.PLACEMENT_POLICIES,
+                        """
+                        {'metadata': {'namespace': 'shop', 'name': 'web'}, 'status': {'author': {'user': 'edda'}},
+                         'spec': {'resourceSelectors': [{'apiVersion': 'apps/v1', 'kind': 'Deployment'}]}}
+                        """,
+                        ResourceType.CLUSTER_ROLES,
+                        """
+                        {'metadata': {'name': 'place'}, 'rules': [{'verbs': ['place'], 'apiGroups': ['portolan.dev'],
+                         'resources': ['memberclusters'], 'resourceNames': ['fra']}]}
+                        """,
+                        ResourceType.ROLE_BINDINGS,
+                        """
+                        {'metadata': {'namespace': 'shop', 'name': 'place'},
+                         'subjects': [{'kind': 'User', 'name': 'edda'}], 'roleRef': {'kind': 'ClusterRole', 'name': 'place'}}
+                        """)
+                .forEach((type, object) -> PropagationCostTest.create(store, type, json(object)));
+        policy = "PlacementPolicy shop/web";
+        putReplicaSet("web", FROM_COPY, "");
+        place(DEPLOYMENT, "Deployment", "", IN_FRA);
+        startPodsInFra();
+
+        assertThat(fra.keys()).contains(DEPLOYMENT);
+        assertThat(lon.keys()).doesNotContain(DEPLOYMENT);
+        assertThat(finding(DEPLOYMENT)).contains("lacks the verb \"place\"");
+    }
+
     private void startPodsInFra() {
         fra.runControllers();
         federation.advance(Duration.ZERO);
@@ -196,9 +226,9 @@ class OrphanedPodsTest {
                         """
                         {'metadata': {'namespace': 'shop', 'name': 'web-%s'},
                          'spec': {'workload': {'apiVersion': 'apps/v1', 'kind': '%s', 'name': 'web'}, 'replicas': 2,
-                                  'request': {'pods': '1'}, 'clusters': [%s]}}
+                                  'policy': '%s', 'request': {'pods': '1'}, 'clusters': [%s]}}
                         """
-                                .formatted(kind.toLowerCase(Locale.ROOT), kind, shares)));
+                                .formatted(kind.toLowerCase(Locale.ROOT), kind, policy, shares)));
         federation.advance(Duration.ZERO);
     }
 

@@ -12,9 +12,12 @@ import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.ReplicaRule;
+import dev.portolan.model.rebalance.RebalanceBudget;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.workload.StatefulSetOrdinals;
 import dev.portolan.scheduler.Scheduler;
+import dev.portolan.scheduler.loop.rebalancing.RebalancePlanner;
+import dev.portolan.scheduler.rebalance.Rebalancer;
 
 import org.junit.jupiter.api.Test;
 
@@ -124,6 +127,22 @@ class StatefulSetOrdinalsTest {
         assertThat(scale(6)).isEqualTo("aaaabb");
         harness.with(drained("b"));
         assertThat(layout()).isEqualTo("aaaaaa");
+    }
+
+    @Test
+    void aRebalanceLeavesAPartitionedRolloutAlone() {
+        template = template.edit(root -> root.withObject("/spec").remove("volumeClaimTemplates"));
+        harness.with(evenly().withoutRescheduling());
+        scale(6);
+        harness.with(member("c"));
+        var planner = new RebalancePlanner(Rebalancer.standard(), harness::state, harness::now);
+        var budget = new RebalanceBudget(10, 10);
+        assertThat(planner.propose(budget).waves()).isNotEmpty();
+
+        setPartition(4);
+        scale(6);
+
+        assertThat(planner.propose(budget).waves()).isEmpty();
     }
 
     private void setPartition(int partition) {
