@@ -32,13 +32,22 @@ final class LabWatch implements AutoCloseable {
     }
 
     private synchronized void accept(Document event) {
-        Document object = Document.copyOf((ObjectNode) event.at("object"));
+        Document object = asRead(Document.copyOf((ObjectNode) event.at("object")));
         if (event.text("type").equals("DELETED")) {
             objects.remove(object.name());
         } else {
             objects.put(object.name(), object);
         }
         fewestReady = Math.min(fewestReady, readyUids().size());
+    }
+
+    /**
+     * kube-apiserver removes a stale field of an ExternalName Service in reads, but not in events.
+     */
+    private static Document asRead(Document object) {
+        return object.text("spec", "type").equals("ExternalName")
+                ? object.edit(root -> root.withObject("/spec").remove("internalTrafficPolicy"))
+                : object;
     }
 
     /** Returns an object, or an empty document if there is none. */
