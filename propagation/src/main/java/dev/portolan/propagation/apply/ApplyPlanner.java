@@ -252,14 +252,11 @@ final class ApplyPlanner {
                         .orElse(desired);
         try {
             applyIfChanged(render(numbered, manifestReplicas));
-            if (apply.isPresent()
+            Optional<DesiredObject> newest =
+                    apply.flatMap(_ -> context.desiredState().byKey().find(key));
+            if (newest.isPresent()
                     && (replicas > 0 || context.isPlacedHere(key))
-                    && context.desiredState()
-                            .byKey()
-                            .find(key)
-                            .filter(newest ->
-                                    PodLimits.outgrowsReservation(newest, context.cluster(), live))
-                            .isPresent()) {
+                    && PodLimits.outgrowsReservation(newest.get(), context.cluster(), live)) {
                 holds.add(DependencyHold.OVERRIDE_FAILS);
                 waitFor(PodLimits.UNRESERVED);
                 keepLastCopy(desired, replicas);
@@ -269,6 +266,10 @@ final class ApplyPlanner {
                                 new ControlFinding(
                                         ControlFinding.Kind.Suspended, SuspensionRule.REVOKED));
                 waitFor(SuspensionRule.REVOKED);
+                keepLastCopy(desired, replicas);
+            } else if (newest.filter(PodLimits::awaitsScaleUp).isPresent()
+                    && live.filter(copy -> !isMadeFrom(numbered, copy)).isPresent()) {
+                waitFor(PodLimits.UNDECIDED);
                 keepLastCopy(desired, replicas);
             } else if (apply.isPresent() && desired.overrides().hasRules()) {
                 admit(numbered, apply.get().body());

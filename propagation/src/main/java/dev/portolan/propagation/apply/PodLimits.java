@@ -10,6 +10,7 @@ import dev.portolan.model.policy.OverrideResult;
 import dev.portolan.model.policy.VolumeAffinity;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.PodRequest;
 import dev.portolan.model.workload.PodTemplatePaths;
@@ -25,13 +26,17 @@ import java.util.stream.Collectors;
  * @param mayLeaveVolumes whether the policy lets replicas start away from their volumes
  * @param reserved the requests that are reserved for one pod in each member; empty without a
  *     PlacementQuota
+ * @param replicas the replica count of the scheduler's last decision; empty before its first
  */
 public record PodLimits(
-        boolean mayLeaveVolumes, Optional<Map<ClusterName, ResourceVector>> reserved) {
-    static final PodLimits DEFAULT = new PodLimits(false, Optional.empty());
+        boolean mayLeaveVolumes,
+        Optional<Map<ClusterName, ResourceVector>> reserved,
+        Optional<Integer> replicas) {
+    static final PodLimits DEFAULT = new PodLimits(false, Optional.empty(), Optional.empty());
 
     static final String UNRESERVED =
             "waits until the PlacementQuota and the member have room for its larger requests";
+    static final String UNDECIDED = "waits until the scheduler has placed its further replicas";
 
     static PodLimits of(Placement.Spec placement, Optional<StoredObject> policy, boolean hasQuota) {
         return new PodLimits(
@@ -48,7 +53,25 @@ public record PodLimits(
                                                 Collectors.toUnmodifiableMap(
                                                         ClusterReplicas::cluster,
                                                         placement::requestOf,
-                                                        ResourceVector::max))));
+                                                        ResourceVector::max))),
+                Optional.of(placement.replicas())
+                        .filter(_ -> placement.basedOn().isAfter(Revision.ZERO)));
+    }
+
+    /**
+     * Returns true until the scheduler has decided on a template's further replicas. On one
+     * cluster, an edit that adds replicas and changes the pods starts the new ones before it stops
+     * an old one. So the change must not arrive with the old share. Overrides of the pods can keep
+     * the decision below the template for ever, so nothing waits for them.
+     */
+    static boolean awaitsScaleUp(DesiredObject newest) {
+        Document template = newest.template().content();
+        return DesiredObject.SCALABLE_TYPES.contains(newest.key().type())
+                && newest.limits()
+                        .replicas()
+                        .filter(decided -> template.at("spec", "replicas").asInt(1) > decided)
+                        .isPresent()
+                && !newest.overrides().mayChangeScheduling(template);
     }
 
     /** Returns true if a manifest mounts a claim that would not pin the workload. */
