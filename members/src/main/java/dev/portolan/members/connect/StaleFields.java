@@ -103,8 +103,7 @@ final class StaleFields {
 
     private void checkPodTemplate(AppliedField workloadSpec) {
         AppliedField pod = workloadSpec.field("template").field("spec");
-        checkDefault(
-                pod, "serviceAccount", spec -> spec.path("serviceAccountName").asText().isEmpty());
+        checkServiceAccount(pod);
         for (AppliedField volume : pod.field("volumes").items()) {
             if (volume.wanted().size() > 1) {
                 volume.live()
@@ -114,6 +113,20 @@ final class StaleFields {
         }
         pod.field("initContainers").items().forEach(this::checkContainer);
         pod.field("containers").items().forEach(this::checkContainer);
+    }
+
+    /**
+     * The deprecated {@code serviceAccount} and {@code serviceAccountName} default to each other.
+     */
+    private void checkServiceAccount(AppliedField pod) {
+        if (pod.wanted().path("serviceAccountName").asText().isEmpty()
+                && !pod.wanted()
+                        .path("serviceAccount")
+                        .asText()
+                        .equals(pod.live().path("serviceAccountName").asText())) {
+            addIfOnlyLive(pod, "serviceAccount", defaults);
+            addIfOnlyLive(pod, "serviceAccountName", defaults);
+        }
     }
 
     private void checkContainer(AppliedField container) {

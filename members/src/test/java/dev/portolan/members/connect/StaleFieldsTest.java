@@ -47,6 +47,33 @@ class StaleFieldsTest {
                 .hasSize(isStale ? 1 : 0);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    {}                              | true  | true
+                    {'serviceAccount': 'new'}       | false | true
+                    {'serviceAccount': 'old'}       | false | false
+                    {'serviceAccountName': 'new'}   | false | false
+                    """)
+    void bothNamesOfAServiceAccountFollowTheManifest(
+            String pod, boolean takesAlias, boolean takesName) {
+        Document patch =
+                new StaleFields(
+                                deployment("{'template': {'spec': " + pod + "}}"),
+                                deployment(
+                                        "{'template': {'spec': {'serviceAccount': 'old',"
+                                                + " 'serviceAccountName': 'old'}}}"))
+                        .takeOver();
+
+        assertThat(owners(patch, "/f:spec/f:template/f:spec/f:serviceAccount"))
+                .hasSize(takesAlias ? 1 : 0);
+        assertThat(owners(patch, "/f:spec/f:template/f:spec/f:serviceAccountName"))
+                .hasSize(takesName ? 1 : 0);
+    }
+
     @Test
     void aProbeThatOnlyTheMemberHasIsNotStale() {
         Document live = withContainer("'livenessProbe': {'exec': {}}");
