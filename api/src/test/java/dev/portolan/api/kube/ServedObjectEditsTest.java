@@ -13,6 +13,8 @@ import dev.portolan.model.resource.ResourceType;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.Collections;
 
@@ -79,6 +81,28 @@ class ServedObjectEditsTest {
         assertThat(apply(DEPLOYMENT + "/scale", scale.formatted(9)).text("message"))
                 .contains("ValidatingAdmissionPolicy 'few'");
         assertThat(apply(DEPLOYMENT + "/scale", scale.formatted(2)).code()).isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 409", "0, 200", "0 2, 200", "2 0, 200", "2 1, 409"})
+    void scalingOwnsTheCountUnlessItHasPassedZero(String counts, int codeOfTheNextApply) {
+        String manifest =
+                "{apiVersion: apps/v1, kind: Deployment, spec: {replicas: 3, selector:"
+                    + " {matchLabels: {app: web}}, template: {metadata: {labels: {app: web}}, spec:"
+                    + " {containers: [{name: web, image: web}]}}}}";
+        apply(DEPLOYMENT, manifest);
+        for (String count : counts.split(" ")) {
+            api.mergePatch(DEPLOYMENT + "/scale", "{\"spec\": {\"replicas\": " + count + "}}");
+        }
+
+        Response applied =
+                api.call(
+                        "PATCH",
+                        DEPLOYMENT + "?fieldManager=owner",
+                        "application/apply-patch+yaml",
+                        manifest);
+
+        assertThat(applied.code()).isEqualTo(codeOfTheNextApply);
     }
 
     @Test

@@ -13,7 +13,9 @@ import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.resource.Document;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /** The maintenance of {@code metadata.managedFields} for writes other than server-side apply. */
@@ -56,13 +58,18 @@ final class ManagedFieldsUpdater {
             ResourceRequest request, Optional<Document> old, Document next, Instant now) {
         KindConversion conversion = request.conversion();
         Function<ApiVersions, Document> update =
-                versions ->
-                        ServerSideApply.update(
-                                versions,
-                                old.map(conversion::toRequested),
-                                conversion.toRequested(next),
-                                new FieldManager(request.fieldManager(), request.subresource()),
-                                now);
+                versions -> {
+                    Document updated =
+                            ServerSideApply.update(
+                                    versions,
+                                    old.map(conversion::toRequested),
+                                    conversion.toRequested(next),
+                                    new FieldManager(request.fieldManager(), request.subresource()),
+                                    now);
+                    return request.isScale()
+                            ? afterScaling(request, old.orElseThrow(), updated)
+                            : updated;
+                };
         ApiVersions all = request.versions();
         try {
             return update.apply(all);
@@ -77,5 +84,27 @@ final class ManagedFieldsUpdater {
                             + e.status().message());
             return updated;
         }
+    }
+
+    /**
+     * Kubernetes tracks the managers on the Scale, which omits a count of 0, and has no entries if
+     * nobody owns the count. In both cases nobody owns it afterwards, so the next apply meets no
+     * conflict.
+     */
+    private static Document afterScaling(ResourceRequest request, Document old, Document scaled) {
+        List<JsonNode> others =
+                scaled.items("metadata", "managedFields").stream()
+                        .filter(entry ->
+                                !entry.path("subresource").asText().equals("scale")
+                                        || !entry.path("operation").asText().equals("Update"))
+                        .toList();
+        boolean isUnowned =
+                request.kind().scale().orElseThrow().desiredReplicas(scaled) == 0
+                        || Set.copyOf(others)
+                                .equals(Set.copyOf(old.items("metadata", "managedFields")));
+        return isUnowned && scaled.has("metadata", "managedFields")
+                ? scaled.edit(root ->
+                        root.withObject("/metadata").putArray("managedFields").addAll(others))
+                : scaled;
     }
 }
