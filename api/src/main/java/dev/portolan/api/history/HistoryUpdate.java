@@ -130,12 +130,6 @@ record HistoryUpdate(Write workload, List<Write> removed, Optional<Write> added)
     /** Sets the revision number, which a client may have dropped or changed. */
     private static Write numbered(
             RolloutKind kind, StoredObject before, Document after, long number) {
-        Document content =
-                WorkloadRevision.numberOf(kind, after) == number
-                        ? after
-                        : after.edit(root ->
-                                root.withObject("/metadata/annotations")
-                                        .put(kind.revisionAnnotation(), Long.toString(number)));
-        return Write.update(before.key(), content, before.revision());
+        return Write.update(before.key(), WorkloadRevision.withNumber(kind, after, number), before.revision());
     }
 }

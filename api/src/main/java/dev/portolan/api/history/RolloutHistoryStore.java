@@ -1,5 +1,6 @@
 package dev.portolan.api.history;
 
+import dev.portolan.api.garbage.OwnerState;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -97,12 +98,66 @@ public final class RolloutHistoryStore implements ResourceStore {
                                 + " instead");
             }
         }
-        if (transaction.size() == 1 && transaction.getFirst() instanceof Write.Update update) {
-            return plan(update)
-                    .map(this::writeWithHistory)
-                    .orElseGet(() -> store.write(transaction));
+        if (transaction.size() != 1) {
+            return store.write(transaction);
         }
-        return store.write(transaction);
+        Write first = transaction.getFirst();
+        RolloutKind kind = RolloutKind.of(first.key().type()).orElse(null);
+        if (kind == null || !WorkloadRevision.hasHistory(first.key())) {
+            return store.write(transaction);
+        }
+        return switch (first) {
+            case Write.Create create -> create(kind, create);
+            case Write.Update update -> update(kind, update);
+            case Write.Delete _ -> store.write(transaction);
+        };
+    }
+
+    private WriteOutcome create(RolloutKind kind, Write.Create create) {
+        var adopted = OrphanedHistory.adopt(kind, create.key(), create.content(), entries(kind, create.key()));
+        WriteOutcome outcome = store.write(new Write.Create(create.key(), adopted.workload(), create.parents()));
+        if (outcome instanceof WriteOutcome.Written) {
+            adopted.transactions().forEach(writes -> tryRecord(create.key(), writes));
+        }
+        return outcome;
+    }
+
+    private WriteOutcome update(RolloutKind kind, Write.Update update) {
+        StoredObject before =
+                store.get(update.key(), ReadConsistency.LOCAL)
+                        .filter(found -> update.expected().equals(Optional.of(found.revision())))
+                        .orElse(null);
+        if (before == null) {
+            return store.write(update);
+        }
+        WriteOutcome outcome =
+                writeWithHistory(HistoryUpdate.plan(kind, before, update.content(), () -> entries(kind, update.key())));
+        if (outcome instanceof WriteOutcome.Written written
+                && OwnerState.of(update.content()) == OwnerState.ORPHANING
+                && OwnerState.of(before.content()) != OwnerState.ORPHANING) {
+            tryRecord(update.key(), List.of(OrphanedHistory.leave(kind, written.singleObject())));
+        }
+        return outcome;
+    }
+
+    private List<StoredObject> entries(RolloutKind kind, ResourceKey workload) {
+        return store.list(kind.historyType(), workload.namespace(), ReadConsistency.LOCAL).items();
+    }
+
+    /** Writes history after its workload, whose write has succeeded and must be reported so. */
+    private void tryRecord(ResourceKey workload, List<Write> writes) {
+        try {
+            WriteOutcome outcome = store.write(writes);
+            if (!(outcome instanceof WriteOutcome.Written)) {
+                logNotRecorded(workload, outcome.toString());
+            }
+        } catch (StoreException e) {
+            logNotRecorded(workload, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static void logNotRecorded(ResourceKey workload, String reason) {
+        LOG.warn("event=revision-not-recorded object=\"{}\" reason=\"{}\"", workload, reason);
     }
 
     private Optional<StoredObject> current(ResourceKey key, ReadConsistency level) {
@@ -138,22 +193,6 @@ public final class RolloutHistoryStore implements ResourceStore {
         return new ResourceList(stored.revision(), List.copyOf(all.values()));
     }
 
-    /** Returns empty unless the update is of a workload, and based on its state on this node. */
-    private Optional<HistoryUpdate> plan(Write.Update update) {
-        ResourceKey key = update.key();
-        RolloutKind kind = RolloutKind.of(key.type()).orElse(null);
-        if (kind == null || !WorkloadRevision.hasHistory(key)) {
-            return Optional.empty();
-        }
-        Supplier<List<StoredObject>> entries =
-                () ->
-                        store.list(kind.historyType(), key.namespace(), ReadConsistency.LOCAL)
-                                .items();
-        return store.get(key, ReadConsistency.LOCAL)
-                .filter(before -> update.expected().equals(Optional.of(before.revision())))
-                .map(before -> HistoryUpdate.plan(kind, before, update.content(), entries));
-    }
-
     /** Writes an update. The history never makes it fail: a revision that does not fit is lost. */
     private WriteOutcome writeWithHistory(HistoryUpdate update) {
         try {
@@ -163,10 +202,7 @@ public final class RolloutHistoryStore implements ResourceStore {
                 throw e;
             }
             WriteOutcome outcome = commit(update.withoutAdded());
-            LOG.warn(
-                    "event=revision-not-recorded object=\"{}\" reason=\"{}\"",
-                    update.workload().key(),
-                    e.getMessage());
+            logNotRecorded(update.workload().key(), String.valueOf(e.getMessage()));
             return outcome;
         }
     }

@@ -73,6 +73,15 @@ record WorkloadRevision(
                 Integer.MAX_VALUE);
     }
 
+    /** Returns the workload with a revision number. */
+    static Document withNumber(RolloutKind kind, Document workload, long number) {
+        return numberOf(kind, workload) == number
+                ? workload
+                : workload.edit(root ->
+                        root.withObject("/metadata/annotations")
+                                .put(kind.revisionAnnotation(), Long.toString(number)));
+    }
+
     /** Returns the pod template in a ReplicaSet as its Deployment had it. */
     static JsonNode templateOf(Document replicaSet) {
         JsonNode template = replicaSet.at("spec", "template").deepCopy();

@@ -1,5 +1,7 @@
 package dev.portolan.api.history;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -61,7 +63,7 @@ class RolloutHistoryStoreTest {
                                 """
                                 {"apiVersion": "apps/v1", "kind": "Deployment",
                                  "metadata": {"name": "web", "namespace": "shop", "uid": "1", "generation": 1},
-                                 "spec": {"replicas": 4, "template": {"spec": {"hostname": "v1"}}}}
+                                 "spec": {"replicas": 4, "template": {"metadata": {"labels": {"app": "web"}}, "spec": {"hostname": "v1"}}}}
                                 """)));
     }
 
@@ -127,6 +129,42 @@ class RolloutHistoryStoreTest {
         });
         release(2);
         assertThat(revisions()).containsExactly(2L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"v3, web, 1 2 3", "v2, web, 1 2", "v1, web, 2 3", "v3, other, 1"})
+    void aSuccessorAdoptsTheOrphanedRevisionsThatItSelects(String version, String app, String numbers) {
+        Document original = store.get(WEB, ReadConsistency.LOCAL).orElseThrow().content();
+        release(2);
+        deleteAndOrphan();
+
+        store.write(
+                Write.create(
+                        WEB,
+                        original.edit(root -> {
+                            root.withObject("/metadata").put("uid", "2");
+                            root.withObject("/spec/selector/matchLabels").put("app", app);
+                            root.withObject("/spec/template/spec").put("hostname", version);
+                        })));
+
+        assertThat(replicaSets())
+                .filteredOn(entry -> entry.content().has("metadata", "ownerReferences"))
+                .map(entry -> Long.toString(WorkloadRevision.numberOfEntry(entry.content())))
+                .containsExactlyInAnyOrder(numbers.split(" "));
+    }
+
+    /** Plays the API and the garbage collector. */
+    private void deleteAndOrphan() {
+        update(root ->
+                root.withObject("/metadata")
+                        .put("deletionTimestamp", "2026-01-01T00:00:00Z")
+                        .putArray("finalizers")
+                        .add("orphan"));
+        for (StoredObject entry : stored.list(ResourceType.REPLICA_SETS, SHOP, ReadConsistency.LOCAL).items()) {
+            Document orphaned = entry.content().edit(root -> root.withObject("/metadata").remove("ownerReferences"));
+            store.write(Write.update(entry.key(), orphaned, entry.revision()));
+        }
+        store.write(Write.delete(WEB, store.get(WEB, ReadConsistency.LOCAL).orElseThrow().revision()));
     }
 
     @Test
