@@ -47,7 +47,9 @@ record OrphanedHistory(Document workload, List<List<Write>> transactions) {
         List<StoredObject> orphans =
                 entries.stream()
                         .filter(entry -> isOrphanOf(entry, key, workload))
-                        .sorted(Comparator.comparingLong(entry -> -WorkloadRevision.numberOfEntry(entry.content())))
+                        .sorted(
+                                Comparator.comparingLong(
+                                        entry -> -WorkloadRevision.numberOfEntry(entry.content())))
                         .limit(HistoryUpdate.MAX_REVISIONS + 1)
                         .toList();
         if (orphans.isEmpty()) {
@@ -67,14 +69,17 @@ record OrphanedHistory(Document workload, List<List<Write>> transactions) {
                 transactions.add(List.of(removal, Write.create(past.key(), past.asPast())));
             }
         }
-        return new OrphanedHistory(WorkloadRevision.withNumber(kind, workload, number), transactions);
+        return new OrphanedHistory(
+                WorkloadRevision.withNumber(kind, workload, number), transactions);
     }
 
     private static boolean isOrphanOf(StoredObject entry, ResourceKey key, Document workload) {
         return WorkloadRevision.workloadNameOf(entry.key().name()).equals(Optional.of(key.name()))
                 && RolloutHistory.isEntry(entry)
                 && entry.content().items("metadata", "ownerReferences").isEmpty()
-                && ObjectFields.tryRead(workload, found -> found.read(LabelSelector.class, "spec", "selector"))
+                && ObjectFields.tryRead(
+                                workload,
+                                found -> found.read(LabelSelector.class, "spec", "selector"))
                         .filter(selector -> selector.matches(entry.content().labels()))
                         .isPresent();
     }
@@ -90,7 +95,8 @@ record OrphanedHistory(Document workload, List<List<Write>> transactions) {
                     ObjectNode pods = root.withObject("/spec").putObject("template");
                     template.forEachEntry(pods::set);
                     pods.remove("$patch");
-                    entry.annotations().forEach(root.withObject("/metadata").putObject("annotations")::put);
+                    entry.annotations()
+                            .forEach(root.withObject("/metadata").putObject("annotations")::put);
                 });
         return WorkloadRevision.withNumber(kind, state, WorkloadRevision.numberOfEntry(entry));
     }

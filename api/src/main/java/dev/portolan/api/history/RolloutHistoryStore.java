@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -114,8 +113,11 @@ public final class RolloutHistoryStore implements ResourceStore {
     }
 
     private WriteOutcome create(RolloutKind kind, Write.Create create) {
-        var adopted = OrphanedHistory.adopt(kind, create.key(), create.content(), entries(kind, create.key()));
-        WriteOutcome outcome = store.write(new Write.Create(create.key(), adopted.workload(), create.parents()));
+        var adopted =
+                OrphanedHistory.adopt(
+                        kind, create.key(), create.content(), entries(kind, create.key()));
+        WriteOutcome outcome =
+                store.write(new Write.Create(create.key(), adopted.workload(), create.parents()));
         if (outcome instanceof WriteOutcome.Written) {
             adopted.transactions().forEach(writes -> tryRecord(create.key(), writes));
         }
@@ -131,7 +133,9 @@ public final class RolloutHistoryStore implements ResourceStore {
             return store.write(update);
         }
         WriteOutcome outcome =
-                writeWithHistory(HistoryUpdate.plan(kind, before, update.content(), () -> entries(kind, update.key())));
+                writeWithHistory(
+                        HistoryUpdate.plan(
+                                kind, before, update.content(), () -> entries(kind, update.key())));
         if (outcome instanceof WriteOutcome.Written written
                 && OwnerState.of(update.content()) == OwnerState.ORPHANING
                 && OwnerState.of(before.content()) != OwnerState.ORPHANING) {

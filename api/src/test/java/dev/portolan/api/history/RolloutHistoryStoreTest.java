@@ -1,7 +1,5 @@
 package dev.portolan.api.history;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -32,6 +30,8 @@ import dev.portolan.model.resource.WriteOutcome;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -133,7 +133,8 @@ class RolloutHistoryStoreTest {
 
     @ParameterizedTest
     @CsvSource({"v3, web, 1 2 3", "v2, web, 1 2", "v1, web, 2 3", "v3, other, 1"})
-    void aSuccessorAdoptsTheOrphanedRevisionsThatItSelects(String version, String app, String numbers) {
+    void aSuccessorAdoptsTheOrphanedRevisionsThatItSelects(
+            String version, String app, String numbers) {
         Document original = store.get(WEB, ReadConsistency.LOCAL).orElseThrow().content();
         release(2);
         deleteAndOrphan();
@@ -160,11 +161,15 @@ class RolloutHistoryStoreTest {
                         .put("deletionTimestamp", "2026-01-01T00:00:00Z")
                         .putArray("finalizers")
                         .add("orphan"));
-        for (StoredObject entry : stored.list(ResourceType.REPLICA_SETS, SHOP, ReadConsistency.LOCAL).items()) {
-            Document orphaned = entry.content().edit(root -> root.withObject("/metadata").remove("ownerReferences"));
+        for (StoredObject entry :
+                stored.list(ResourceType.REPLICA_SETS, SHOP, ReadConsistency.LOCAL).items()) {
+            Document orphaned =
+                    entry.content()
+                            .edit(root -> root.withObject("/metadata").remove("ownerReferences"));
             store.write(Write.update(entry.key(), orphaned, entry.revision()));
         }
-        store.write(Write.delete(WEB, store.get(WEB, ReadConsistency.LOCAL).orElseThrow().revision()));
+        store.write(
+                Write.delete(WEB, store.get(WEB, ReadConsistency.LOCAL).orElseThrow().revision()));
     }
 
     @Test
