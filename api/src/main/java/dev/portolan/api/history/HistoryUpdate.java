@@ -3,10 +3,8 @@ package dev.portolan.api.history;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
-import dev.portolan.model.workload.RolloutHistory;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -110,10 +108,7 @@ record HistoryUpdate(Write workload, List<Write> removed, Optional<Write> added)
 
     private static List<StoredObject> newestFirst(
             StoredObject workload, List<StoredObject> entries) {
-        Optional<String> name = Optional.of(workload.key().name());
-        return entries.stream()
-                .filter(entry -> WorkloadRevision.workloadNameOf(entry.key().name()).equals(name))
-                .filter(RolloutHistory::isEntry)
+        return WorkloadRevision.entriesNamedFor(workload.key(), entries)
                 .filter(entry ->
                         entry.content()
                                 .at("metadata", "ownerReferences")
@@ -121,9 +116,6 @@ record HistoryUpdate(Write workload, List<Write> removed, Optional<Write> added)
                                 .path("uid")
                                 .asText()
                                 .equals(workload.content().uid()))
-                .sorted(
-                        Comparator.comparingLong(
-                                entry -> -WorkloadRevision.numberOfEntry(entry.content())))
                 .toList();
     }
 

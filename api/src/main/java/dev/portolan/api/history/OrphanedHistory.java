@@ -9,12 +9,9 @@ import dev.portolan.model.resource.LabelSelector;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
-import dev.portolan.model.workload.RolloutHistory;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The history that outlives a workload after {@code --cascade=orphan}, and that a new workload of
@@ -45,11 +42,8 @@ record OrphanedHistory(Document workload, List<List<Write>> transactions) {
     static OrphanedHistory adopt(
             RolloutKind kind, ResourceKey key, Document workload, List<StoredObject> entries) {
         List<StoredObject> orphans =
-                entries.stream()
-                        .filter(entry -> isOrphanOf(entry, key, workload))
-                        .sorted(
-                                Comparator.comparingLong(
-                                        entry -> -WorkloadRevision.numberOfEntry(entry.content())))
+                WorkloadRevision.entriesNamedFor(key, entries)
+                        .filter(entry -> isAdoptable(entry, workload))
                         .limit(HistoryUpdate.MAX_REVISIONS + 1)
                         .toList();
         if (orphans.isEmpty()) {
@@ -73,10 +67,8 @@ record OrphanedHistory(Document workload, List<List<Write>> transactions) {
                 WorkloadRevision.withNumber(kind, workload, number), transactions);
     }
 
-    private static boolean isOrphanOf(StoredObject entry, ResourceKey key, Document workload) {
-        return WorkloadRevision.workloadNameOf(entry.key().name()).equals(Optional.of(key.name()))
-                && RolloutHistory.isEntry(entry)
-                && entry.content().items("metadata", "ownerReferences").isEmpty()
+    private static boolean isAdoptable(StoredObject entry, Document workload) {
+        return entry.content().items("metadata", "ownerReferences").isEmpty()
                 && ObjectFields.tryRead(
                                 workload,
                                 found -> found.read(LabelSelector.class, "spec", "selector"))

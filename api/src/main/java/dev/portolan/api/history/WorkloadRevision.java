@@ -11,13 +11,16 @@ import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.RolloutHistory;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * The revision that one state of a workload represents, and its rendering as a ReplicaSet or
@@ -51,6 +54,15 @@ record WorkloadRevision(
         return dash > 0 && revisionName.charAt(dash) == '-'
                 ? Optional.of(revisionName.substring(0, dash))
                 : Optional.empty();
+    }
+
+    /** Returns the stored revisions under a workload's name, whoever owns them, newest first. */
+    static Stream<StoredObject> entriesNamedFor(ResourceKey workload, List<StoredObject> stored) {
+        Optional<String> name = Optional.of(workload.name());
+        return stored.stream()
+                .filter(entry -> workloadNameOf(entry.key().name()).equals(name))
+                .filter(RolloutHistory::isEntry)
+                .sorted(Comparator.comparingLong(entry -> -numberOfEntry(entry.content())));
     }
 
     /** Returns false for a workload whose name leaves no room for the hash. */
