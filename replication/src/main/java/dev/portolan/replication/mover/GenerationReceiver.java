@@ -1,5 +1,7 @@
 package dev.portolan.replication.mover;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.generation.GenerationManifest;
@@ -19,6 +21,8 @@ import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
@@ -46,6 +50,11 @@ public final class GenerationReceiver implements AutoCloseable {
     private final BlockingQueue<Socket> handshakes = new ArrayBlockingQueue<>(MAX_HANDSHAKES);
     private final Set<Socket> openSockets = ConcurrentHashMap.newKeySet();
     private final Thread acceptor;
+
+    /** Hashing on a virtual thread would starve the others, such as lease renewals. */
+    private final ExecutorService receptions =
+            Executors.newThreadPerTaskExecutor(
+                    Thread.ofPlatform().daemon().name("generation-reception").factory());
 
     private GenerationReceiver(
             ServerSocket listener, ReceiverPolicy policy, PeerTls tls, Duration timeout) {
@@ -76,11 +85,7 @@ public final class GenerationReceiver implements AutoCloseable {
                 while (!handshakes.offer(socket)) {
                     Optional.ofNullable(handshakes.poll()).ifPresent(GenerationReceiver::close);
                 }
-                // Hashing on a virtual thread would starve the others, such as lease renewals.
-                Thread.ofPlatform()
-                        .daemon()
-                        .name("generation-reception")
-                        .start(() -> serve(socket));
+                receptions.execute(() -> serve(socket));
             } catch (IOException e) {
                 if (!listener.isClosed()) {
                     LOG.warn("event=accept-failed reason=\"{}\"", e.getMessage());
@@ -181,11 +186,20 @@ public final class GenerationReceiver implements AutoCloseable {
         }
     }
 
+    /**
+     * Breaks all transfers, and waits until they no longer write to their stores, for at most the
+     * idle timeout.
+     */
     @Override
     public void close() {
         close(listener);
-        openSockets.forEach(GenerationReceiver::close);
         acceptor.interrupt();
+        Uninterruptibles.joinUninterruptibly(acceptor);
+        openSockets.forEach(GenerationReceiver::close);
+        receptions.shutdown();
+        if (!Uninterruptibles.awaitTerminationUninterruptibly(receptions, timeout)) {
+            LOG.warn("event=receiver-close-failed reason=\"a transfer still uses its store\"");
+        }
     }
 
     private static void close(Closeable socket) {

@@ -50,6 +50,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -279,27 +280,25 @@ class GenerationTransferIT {
 
     @Test
     void aSlowCommitDoesNotTimeOutTheSender() throws IOException {
-        var committing =
-                new ReceiverPolicy.Admitted(
-                        replica,
-                        staged -> {
-                            Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(3));
-                            staged.commit();
-                            return Optional.empty();
-                        });
-        receiver.close();
-        listener = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
-        receiver =
-                GenerationReceiver.start(
-                        listener,
-                        _ -> committing,
-                        AUTHORITY.issue(RECEIVER, Instant.now()).tls(),
-                        Duration.ofSeconds(2));
+        restartWithSlowCommit(Duration.ofSeconds(2), () -> {});
         try (Socket socket = new Socket(listener.getInetAddress(), listener.getLocalPort())) {
             socket.setSoTimeout(2_000);
             sender(TLS).send(socket, RECEIVER, source, fixture.snapshot(), EPOCH);
         }
         assertThat(replica.newest()).isEqualTo(source.newest());
+    }
+
+    @Test
+    void closingWaitsUntilNoTransferWritesToTheStore() throws Exception {
+        var committing = new CountDownLatch(1);
+        restartWithSlowCommit(Duration.ofSeconds(30), committing::countDown);
+        GenerationManifest manifest = fixture.snapshot();
+        try (var sending = Executors.newSingleThreadExecutor()) {
+            var _ = sending.submit(() -> send(manifest));
+            committing.await();
+            receiver.close();
+            assertThat(names(root.resolve("copy"))).contains("e5-g1.manifest");
+        }
     }
 
     @Test
@@ -335,6 +334,26 @@ class GenerationTransferIT {
             send(fixture.snapshot());
         }
         assertThat(replica.newest()).isPresent();
+    }
+
+    private void restartWithSlowCommit(Duration timeout, Runnable onCommit) throws IOException {
+        var committing =
+                new ReceiverPolicy.Admitted(
+                        replica,
+                        staged -> {
+                            onCommit.run();
+                            Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(3));
+                            staged.commit();
+                            return Optional.empty();
+                        });
+        receiver.close();
+        listener = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
+        receiver =
+                GenerationReceiver.start(
+                        listener,
+                        _ -> committing,
+                        AUTHORITY.issue(RECEIVER, Instant.now()).tls(),
+                        timeout);
     }
 
     private GenerationSender.TransferStats send(GenerationManifest manifest) throws IOException {
