@@ -60,6 +60,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
      * @param policy the policy, as {@link dev.portolan.model.policy.PlacementPolicy#display()}
      *     formats it
      * @param replicas the desired number of replicas; see {@link Plan#desiredReplicas}
+     * @param templateReplicas the template's count at the time of the decision; empty if unknown
      * @param request the resource requests of one pod, except in a cluster whose entry has its own
      * @param clusters the replica assignments, sorted by cluster name
      * @param dependencies the objects that are propagated to the same clusters
@@ -74,6 +75,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             Target workload,
             String policy,
             int replicas,
+            Optional<Integer> templateReplicas,
             ResourceVector request,
             List<ClusterReplicas> clusters,
             List<Dependency> dependencies,
@@ -81,7 +83,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             Instant madeAt,
             int turn,
             Map<ClusterName, Long> ordinals) {
-        /** Creates a decision that leaves the ordinals to the template. */
+        /** Creates a decision with the template's replica count and ordinals. */
         public Spec(
                 Target workload,
                 String policy,
@@ -96,6 +98,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
                     workload,
                     policy,
                     replicas,
+                    Optional.of(replicas),
                     request,
                     clusters,
                     dependencies,

@@ -1,5 +1,7 @@
 package dev.portolan.propagation.apply;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.object.ObjectFields;
@@ -10,7 +12,6 @@ import dev.portolan.model.policy.OverrideResult;
 import dev.portolan.model.policy.VolumeAffinity;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.PodRequest;
 import dev.portolan.model.workload.PodTemplatePaths;
@@ -26,12 +27,12 @@ import java.util.stream.Collectors;
  * @param mayLeaveVolumes whether the policy lets replicas start away from their volumes
  * @param reserved the requests that are reserved for one pod in each member; empty without a
  *     PlacementQuota
- * @param replicas the replica count of the scheduler's last decision; empty before its first
+ * @param templateReplicas see {@link Placement.Spec#templateReplicas}
  */
 public record PodLimits(
         boolean mayLeaveVolumes,
         Optional<Map<ClusterName, ResourceVector>> reserved,
-        Optional<Integer> replicas) {
+        Optional<Integer> templateReplicas) {
     static final PodLimits DEFAULT = new PodLimits(false, Optional.empty(), Optional.empty());
 
     static final String UNRESERVED =
@@ -54,24 +55,25 @@ public record PodLimits(
                                                         ClusterReplicas::cluster,
                                                         placement::requestOf,
                                                         ResourceVector::max))),
-                Optional.of(placement.replicas())
-                        .filter(_ -> placement.basedOn().isAfter(Revision.ZERO)));
+                placement.templateReplicas());
     }
 
     /**
      * Returns true until the scheduler has decided on a template's further replicas. On one
      * cluster, an edit that adds replicas and changes the pods starts the new ones before it stops
-     * an old one. So the change must not arrive with the old share. Overrides of the pods can keep
-     * the decision below the template for ever, so nothing waits for them.
+     * an old one. So the change must not arrive with the old share.
      */
     static boolean awaitsScaleUp(DesiredObject newest) {
         Document template = newest.template().content();
-        return DesiredObject.SCALABLE_TYPES.contains(newest.key().type())
+        JsonNode asked =
+                newest.interpreter()
+                        .map(custom -> custom.replicas(template))
+                        .orElseGet(() -> template.at("spec", "replicas"));
+        return newest.isScalable()
                 && newest.limits()
-                        .replicas()
-                        .filter(decided -> template.at("spec", "replicas").asInt(1) > decided)
-                        .isPresent()
-                && !newest.overrides().mayChangeScheduling(template);
+                        .templateReplicas()
+                        .filter(decided -> asked.asInt(1) > decided)
+                        .isPresent();
     }
 
     /** Returns true if a manifest mounts a claim that would not pin the workload. */

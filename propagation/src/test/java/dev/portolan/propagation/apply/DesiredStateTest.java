@@ -80,25 +80,37 @@ class DesiredStateTest {
 
     @Test
     void protectionDoesNotLiftTheShareOfACustomWorkload() {
-        var interpreter =
-                WorkloadInterpreter.of(
-                        ResourceInterpreter.read(
-                                json(
-                                        "{'metadata': {'name': 'x'}, 'spec': {'replicasPath':"
-                                                + " '.spec.size'}}")),
-                        MissingNode.getInstance());
-        DesiredObject custom =
-                new DesiredObject(
-                                stored(ResourceType.DEPLOYMENTS, deployment("web", 1), 1),
-                                1000,
-                                Map.of(name("fra"), 1))
-                        .withCustom(new DesiredObject.CustomWorkload(interpreter, true));
+        DesiredObject custom = customWorkload(1000);
 
         assertThat(
                         new VolumeProtection(Optional.empty(), Map.of())
                                 .applyToWorkload(custom)
                                 .interpreter())
-                .contains(interpreter);
+                .isEqualTo(custom.interpreter());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "2, false", "3, true"})
+    void aCustomWorkloadThatGrewWaitsForTheScheduler(int size, boolean waits) {
+        var decidedOnTwo = new PodLimits(false, Optional.empty(), Optional.of(2));
+
+        assertThat(PodLimits.awaitsScaleUp(customWorkload(size).withLimits(decidedOnTwo)))
+                .isEqualTo(waits);
+    }
+
+    private static DesiredObject customWorkload(int size) {
+        var source =
+                ResourceInterpreter.read(
+                        json(
+                                "{'metadata': {'name': 'x'}, 'spec': {'replicasPath':"
+                                        + " '.spec.size'}}"));
+        Document object =
+                deployment("web", 1).edit(root -> root.withObject("/spec").put("size", size));
+        return new DesiredObject(
+                        stored(ResourceType.DEPLOYMENTS, object, 1), size, Map.of(name("fra"), 1))
+                .withCustom(
+                        new DesiredObject.CustomWorkload(
+                                WorkloadInterpreter.of(source, MissingNode.getInstance()), true));
     }
 
     @Test

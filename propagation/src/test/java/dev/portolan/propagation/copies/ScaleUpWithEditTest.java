@@ -52,7 +52,7 @@ class ScaleUpWithEditTest {
                         """
                         {'metadata': {'namespace': 'shop', 'name': 'web-deployment'},
                          'spec': {'workload': {'apiVersion': 'apps/v1', 'kind': 'Deployment', 'name': 'web'}, 'replicas': 2,
-                                  'basedOn': '2', 'request': {'pods': '1'}, 'clusters': [{'cluster': 'fra', 'replicas': 2}]}}
+                                  'templateReplicas': 2, 'request': {'pods': '1'}, 'clusters': [{'cluster': 'fra', 'replicas': 2}]}}
                         """));
         federation =
                 new ModelFederation(store, Map.of(FRA, member), new KeptDeletions(), Instant.EPOCH);
@@ -66,15 +66,19 @@ class ScaleUpWithEditTest {
 
         editSpec(
                 PLACEMENT,
-                spec -> spec.put("replicas", 3).withObject("/clusters/0").put("replicas", 3));
+                spec ->
+                        spec.put("replicas", 3)
+                                .put("templateReplicas", 3)
+                                .withObject("/clusters/0")
+                                .put("replicas", 3));
         assertThat(copy().text("spec", "replicas")).isEqualTo("3");
         assertThat(copy().text("spec", "minReadySeconds")).isEqualTo("5");
     }
 
     @Test
-    void arrivesIfTheFurtherReplicasFitNowhere() {
+    void arrivesIfTheShareDoesNotGrow() {
         editSpec(WEB, spec -> spec.put("replicas", 3).put("minReadySeconds", 5));
-        editSpec(PLACEMENT, spec -> spec.put("replicas", 3));
+        editSpec(PLACEMENT, spec -> spec.put("templateReplicas", 3));
 
         assertThat(copy().text("spec", "replicas")).isEqualTo("2");
         assertThat(copy().text("spec", "minReadySeconds")).isEqualTo("5");

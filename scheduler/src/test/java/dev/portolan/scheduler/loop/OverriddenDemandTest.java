@@ -163,6 +163,18 @@ final class OverriddenDemandTest {
     }
 
     @Test
+    void aScaleUpThatChangesNoShareIsRecordedAsDecided() {
+        harness.apply(deployment("web", 3, "1"));
+        String counts = countsWith(2, 0);
+        assertThat(web().spec().templateReplicas()).contains(3);
+
+        harness.apply(deployment("web", 4, "1"));
+
+        assertThat(countsWith(2, 0)).isEqualTo(counts);
+        assertThat(web().spec().templateReplicas()).contains(4);
+    }
+
+    @Test
     void aMemberWithoutReplicasDoesNotReplaceTheLastRunningCopy() {
         harness.apply(deployment("web", 3, "1"));
         assertThat(countsWith(3, 0)).startsWith("{fra=3, lon=0}");

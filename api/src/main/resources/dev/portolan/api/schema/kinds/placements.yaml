@@ -37,6 +37,7 @@ spec:
                 workload: {$ref: dev.portolan.Workload, description: The object that is placed.}
                 policy: {type: string, description: The policy that selects the workload.}
                 replicas: {type: integer, format: int32, minimum: 0, description: The desired number of replicas.}
+                templateReplicas: {type: integer, format: int32, minimum: 0, description: The template's number of replicas at the time of the decision. Overrides can ask for fewer.}
                 request: {$ref: dev.portolan.Resources, description: The resource requests of one pod. A cluster's reservation is this times its replicas.}
                 clusters:
                   type: array

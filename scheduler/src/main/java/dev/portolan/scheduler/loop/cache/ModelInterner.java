@@ -53,6 +53,7 @@ public final class ModelInterner {
                                 intern(spec.workload().name())),
                         intern(spec.policy()),
                         spec.replicas(),
+                        intern(spec.templateReplicas()),
                         intern(spec.request()),
                         internAll(spec.clusters()),
                         intern(spec.dependencies()),

@@ -61,6 +61,7 @@ public final class PlacementRenderer {
                         workload.ref().apiVersion(), workload.ref().kind(), workload.ref().name()),
                 plan.policy().display(),
                 plan.desiredReplicas(),
+                Optional.of(workload.replicas()),
                 workload.request(),
                 plan.clusters(),
                 PlanDependencies.of(plan),
@@ -84,6 +85,8 @@ public final class PlacementRenderer {
                 && nextSpec.workload().equals(currentSpec.workload())
                 && nextSpec.policy().equals(currentSpec.policy())
                 && nextSpec.replicas() == currentSpec.replicas()
+                && plan.workload().replicas()
+                        == currentSpec.templateReplicas().orElse(currentSpec.replicas())
                 && nextSpec.request().equals(currentSpec.request())
                 && nextSpec.clusters().equals(currentSpec.clusters())
                 && nextSpec.ordinals().equals(currentSpec.ordinals())
