@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  */
 final class AgentLoops implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AgentLoops.class);
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+    static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private final String owner;
     private final PauseBarrier pauseBarrier;

@@ -1,6 +1,7 @@
 package dev.portolan.replication.agent;
 
 import com.google.common.collect.Maps;
+import com.google.common.util.concurrent.Uninterruptibles;
 
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeDrill;
@@ -158,5 +159,8 @@ public final class DrillRestorer {
 
     void close() {
         worker.shutdownNow();
+        if (!Uninterruptibles.awaitTerminationUninterruptibly(worker, AgentLoops.STOP_TIMEOUT)) {
+            LOG.warn("event=drill-restore-stop-slow");
+        }
     }
 }
