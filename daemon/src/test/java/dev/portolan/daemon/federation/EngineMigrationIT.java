@@ -8,6 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.cli.client.ControlClient;
 import dev.portolan.cli.client.KubectlApply;
 import dev.portolan.cli.client.UserKubeconfig;
@@ -27,6 +30,7 @@ import dev.portolan.model.resource.Revision;
 import io.vertx.core.Vertx;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,7 +46,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Follows "Move to another engine" of docs/guides/backup.md, from each engine to each other one.
+ * Follows "Move to another engine" of docs/guides/backup.md, from each engine to each other one,
+ * and "Restore etcd from a snapshot" of docs/guides/etcd.md.
  */
 @Timeout(300)
 @Tag("slow")
@@ -58,6 +63,15 @@ class EngineMigrationIT {
     private Revision lastRevision = Revision.ZERO;
     private Term lastTerm = new Term(0);
 
+    @BeforeEach
+    void startEtcd() throws Exception {
+        etcd =
+                lifecycle.add(
+                        "etcd",
+                        LocalEtcdCluster.start(
+                                ExternalPrograms.require("etcd"), 1, directory.resolve("etcd")));
+    }
+
     @AfterEach
     void close() {
         lifecycle.close();
@@ -65,11 +79,6 @@ class EngineMigrationIT {
 
     @Test
     void keepsSecretsAndRaisesTheCountersOnEveryMove() throws Exception {
-        etcd =
-                lifecycle.add(
-                        "etcd",
-                        LocalEtcdCluster.start(
-                                ExternalPrograms.require("etcd"), 1, directory.resolve("etcd")));
         Path data = directory.resolve("node");
         Path backup = runNodeAndBackUp(writeSettings(data, 0), 0);
 
@@ -82,14 +91,70 @@ class EngineMigrationIT {
                     .as("a restore over the old state")
                     .contains(data.resolve("raft") + " is not empty");
             Files.move(data.resolve("raft"), directory.resolve("raft-" + step));
-            CommandResult restored = ConfiguredNode.run(restore);
-            assertThat(restored.exitCode()).as(restored.output()).isZero();
+            assertSucceeds(ConfiguredNode.run(restore));
             assertThat(ConfiguredNode.run(restore).exitCode()).as("a second restore").isNotZero();
             if (ROUTE.get(step) == ETCD) {
                 assertRefusesAnotherAuthority("/step-" + step);
             }
             backup = runNodeAndBackUp(settings, step);
         }
+    }
+
+    @Test
+    void aRevocationOutlastsTheRestoreOfAnOlderSnapshotOfEtcd() throws Exception {
+        Path data = directory.resolve("node");
+        Path settings = writeSettings(data, ROUTE.indexOf(ETCD));
+        String snapshot = directory.resolve("snapshot.db").toString();
+        Path latest = directory.resolve("latest.backup");
+        Path restored = directory.resolve("restored.backup");
+        var _ =
+                CertificateAuthority.loadOrCreate(
+                        data.resolve("pki"), "portolan", InstantSource.system());
+        ConfiguredNode node = startLeader(settings);
+        addSecret(node, 1);
+        etcdctl(
+                List.of("snapshot", "save", snapshot),
+                List.of("--endpoints=" + etcd.endpoints().getFirst()));
+        assertSucceeds(node.runAsAdmin("revoke", "user", "mallory"));
+        node.node().close();
+
+        assertSucceeds(ConfiguredNode.run("backup", "create", latest, "--from-etcd", settings));
+        etcd.kill(0);
+        Files.move(etcd.dataDirectory(0), directory.resolve("etcd.old"));
+        etcdctl(
+                List.of("snapshot", "restore", snapshot, "--initial-cluster-token=new"),
+                etcd.restoreFlags(0));
+        etcd.start(0);
+        var _ = etcd.awaitLeader();
+        assertSucceeds(ConfiguredNode.run("backup", "create", restored, "--from-etcd", settings));
+        Files.move(data.resolve("raft"), directory.resolve("raft.old"));
+        settings = writeSettings(data, ROUTE.lastIndexOf(ETCD));
+        assertSucceeds(
+                ConfiguredNode.run(
+                        "backup",
+                        "restore",
+                        restored,
+                        "--revocations-from",
+                        latest,
+                        "--config",
+                        settings));
+
+        node = startLeader(settings);
+        addSecret(node, 2);
+        assertThat(node.runAsAdmin("revoke", "list").output()).contains("mallory");
+    }
+
+    private static void etcdctl(List<String> arguments, List<String> flags) throws Exception {
+        var builder = new ProcessBuilder(ExternalPrograms.require("etcdctl").toString());
+        builder.command().addAll(arguments);
+        builder.command().addAll(flags);
+        Process process = builder.redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+    }
+
+    private static void assertSucceeds(CommandResult result) {
+        assertThat(result.exitCode()).as(result.output()).isZero();
     }
 
     /** The first node on a restored prefix must not be able to claim it for another CA. */
@@ -119,11 +184,16 @@ class EngineMigrationIT {
                 data, "control: {engine: %s, %s}".formatted(engine, location));
     }
 
-    private Path runNodeAndBackUp(Path settings, int step) throws IOException {
+    private ConfiguredNode startLeader(Path settings) throws IOException {
         ConfiguredNode node = ConfiguredNode.startWithOwnToken(settings, vertx, lifecycle);
-        var control = node.node().control();
         await().atMost(Duration.ofSeconds(60))
-                .until(() -> control.leadership().leaderTerm().isPresent());
+                .until(() -> node.node().control().leadership().leaderTerm().isPresent());
+        return node;
+    }
+
+    private Path runNodeAndBackUp(Path settings, int step) throws IOException {
+        ConfiguredNode node = startLeader(settings);
+        var control = node.node().control();
         assertThat(control.state().revision()).isGreaterThan(lastRevision);
         assertThat(control.leadership().leaderTerm().orElseThrow()).isGreaterThan(lastTerm);
         addSecret(node, step);
@@ -140,7 +210,7 @@ class EngineMigrationIT {
             created = node.runAsAdmin("backup", "create", backup);
             node.node().close();
         }
-        assertThat(created.exitCode()).as(created.output()).isZero();
+        assertSucceeds(created);
         return backup;
     }
 

@@ -120,6 +120,15 @@ public final class LocalEtcdCluster implements AutoCloseable {
         processes.computeIfAbsent(member, _ -> launch(builder));
     }
 
+    /** Returns the flags with which {@code etcdctl snapshot restore} rebuilds a member's data. */
+    public List<String> restoreFlags(int member) {
+        return List.of(
+                "--name=" + name(member),
+                "--data-dir=" + dataDirectory(member),
+                "--initial-cluster=" + initialCluster(),
+                "--initial-advertise-peer-urls=" + peerUrl(member));
+    }
+
     /** Kills a member with SIGKILL, and waits for its end. */
     public void kill(int member) {
         Process process = processes.remove(member);

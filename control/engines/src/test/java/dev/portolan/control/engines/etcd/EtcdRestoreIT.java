@@ -205,20 +205,14 @@ class EtcdRestoreIT {
     }
 
     private void restoreSnapshot(String... flags) throws Exception {
-        // The columns are ID, status, name, peer URL and so on.
-        String peerUrl = bed.etcdctl("member", "list").split(", ")[3];
         bed.etcd.kill(0);
         MoreFiles.deleteRecursively(
                 bed.etcd.dataDirectory(0), RecursiveDeleteOption.ALLOW_INSECURE);
         Stream<String> restore =
-                Stream.of(
-                        "snapshot",
-                        "restore",
-                        directory.resolve("snapshot.db").toString(),
-                        "--name=etcd-0",
-                        "--data-dir=" + bed.etcd.dataDirectory(0),
-                        "--initial-cluster=etcd-0=" + peerUrl,
-                        "--initial-advertise-peer-urls=" + peerUrl);
+                Stream.concat(
+                        Stream.of(
+                                "snapshot", "restore", directory.resolve("snapshot.db").toString()),
+                        bed.etcd.restoreFlags(0).stream());
         bed.etcdctl(Stream.concat(restore, Stream.of(flags)).toArray(String[]::new));
         bed.etcd.start(0);
     }
