@@ -107,6 +107,30 @@ class PullModeIT {
     }
 
     @Test
+    void aRevokedAgentIsRefusedUntilItHasANewKey() throws IOException {
+        federation.join("beta", "--mode=pull").success();
+        LabKubectl beta = federation.member("beta");
+        try (var web = WebExample.deploy(federation, "revoked-agent")) {
+            web.awaitReplicasOn("alpha", "beta", "gamma");
+            String pods = beta.in("revoked-agent").run("get", "pods", "-o", "name");
+            federation.portolan("revoke", "agent", "beta").success();
+
+            eventually(() ->
+                    assertThat(federation.condition("beta", "Ready")).doesNotStartWith("True"));
+            eventually(() ->
+                    assertThat(beta.in("portolan-system").run("logs", "deployment/portolan-agent"))
+                            .contains("`portolan join-token` again"));
+            assertThat(beta.in("revoked-agent").run("get", "pods", "-o", "name")).isEqualTo(pods);
+
+            beta.apply(federation.portolan("join-token", "beta").success());
+            federation.awaitHealthy();
+        }
+        try (var web = WebExample.deploy(federation, "new-key")) {
+            web.awaitResponsesFrom("alpha", "alpha", "beta", "gamma");
+        }
+    }
+
+    @Test
     void joinWithMissingImageReportsTheKubeletError() {
         assertThat(federation.join("beta", "--image=localhost/missing:1", "--timeout=20").err())
                 .contains("the agent cannot start", "localhost/missing:1", "--image");
