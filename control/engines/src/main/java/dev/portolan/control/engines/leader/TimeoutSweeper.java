@@ -9,15 +9,17 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * A shared thread that checks the waiting calls every 20 ms and fails those past their deadline. A
- * timed wait on a virtual thread makes another thread set and cancel a timer, which costs about a
- * tenth as much as a read. With the sweeper, callers wait without a timer. Thread-safe.
+ * A shared thread that fails the waiting calls at their deadlines. A timed wait on a virtual thread
+ * makes another thread set and cancel a timer, which costs about a tenth as much as a read. With
+ * the sweeper, callers wait without a timer. Thread-safe.
  */
 final class TimeoutSweeper {
-    private static final long SWEEP_INTERVAL_NANOS = 20_000_000;
+    /** A sweep sees every later deadline in time, so only a shorter call must wake the thread. */
+    private static final long SWEEP_INTERVAL_NANOS = 250_000_000;
 
     private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
     private final BooleanSupplier closed;
+    private final Thread thread;
 
     /** Compared by identity. */
     private static final class Waiter {
@@ -33,11 +35,11 @@ final class TimeoutSweeper {
     /** Starts the thread, which exits once {@code closed} is true and no waiters remain. */
     TimeoutSweeper(BooleanSupplier closed) {
         this.closed = closed;
-        Thread.ofPlatform().daemon().name("timeout-sweeper").start(this::run);
+        thread = Thread.ofPlatform().daemon().name("timeout-sweeper").start(this::run);
     }
 
     /**
-     * Waits for a future until the deadline, or up to 20 ms longer.
+     * Waits for a future until the deadline.
      *
      * @param future must not be shared, because a timeout completes it exceptionally
      * @throws TimeoutException if the deadline passes first
@@ -49,6 +51,9 @@ final class TimeoutSweeper {
         }
         Waiter waiter = new Waiter(future, deadline);
         waiters.add(waiter);
+        if (deadline.remainingNanos() < SWEEP_INTERVAL_NANOS) {
+            LockSupport.unpark(thread);
+        }
         try {
             return future.get();
         } catch (ExecutionException e) {
@@ -63,12 +68,16 @@ final class TimeoutSweeper {
 
     private void run() {
         while (!closed.getAsBoolean() || !waiters.isEmpty()) {
-            LockSupport.parkNanos(SWEEP_INTERVAL_NANOS);
+            long pauseNanos = SWEEP_INTERVAL_NANOS;
             for (Waiter waiter : waiters) {
-                if (waiter.deadline.isExpired()) {
+                long remainingNanos = waiter.deadline.remainingNanos();
+                if (remainingNanos == 0) {
                     waiter.future.completeExceptionally(new TimeoutException());
+                } else {
+                    pauseNanos = Math.min(pauseNanos, remainingNanos);
                 }
             }
+            LockSupport.parkNanos(pauseNanos);
         }
     }
 }
