@@ -20,6 +20,7 @@ import dev.portolan.scheduler.loop.cache.InFlightPlacements;
 import dev.portolan.scheduler.loop.cache.PluginResponseCache;
 import dev.portolan.scheduler.loop.cache.WorkloadCache;
 import dev.portolan.scheduler.loop.policy.PolicyMatcher;
+import dev.portolan.scheduler.loop.queue.CapacityBackoff;
 import dev.portolan.scheduler.loop.queue.EvictionDeadlines;
 import dev.portolan.scheduler.loop.queue.RetryQueue;
 import dev.portolan.scheduler.loop.queue.WatchEventClassifier;
@@ -32,6 +33,7 @@ import dev.portolan.scheduler.loop.step.SchedulingInput;
 import dev.portolan.scheduler.loop.step.SchedulingStep;
 import dev.portolan.scheduler.loop.view.SchedulingView;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -67,28 +69,38 @@ public final class SchedulingLoop {
     private final WorkloadCache workloads = new WorkloadCache(cache, changes);
     private final InFlightPlacements inFlight = new InFlightPlacements(changes);
     private final SchedulingView view = new SchedulingView(cache, workloads, inFlight, changes);
-    private final WorkQueue workQueue = new WorkQueue(cache, workloads, inFlight, view);
     private final SkippedWorkloadReporter skipped = new SkippedWorkloadReporter(cache);
     private final WorkloadSelector selector = new WorkloadSelector(cache, workloads, skipped);
     private final QuotaStatusReporter quotaReporter = new QuotaStatusReporter();
     private final ExpiringObjects expiring = new ExpiringObjects(cache);
     private final EvictionDeadlines deadlines = new EvictionDeadlines(cache);
     private final RetryQueue retries = new RetryQueue();
+    private final CapacityBackoff capacityBackoff;
+    private final WorkQueue workQueue;
     private final BatchScheduler scheduler;
     private final Predicate<Namespace> isScheduled;
     private Optional<Term> term = Optional.empty();
     private Instant lastStepAt = Instant.MIN;
 
     public SchedulingLoop(PlacementDecider decider) {
-        this(decider, _ -> true);
+        this(decider, _ -> true, RetryQueue.MAX_BACKOFF);
     }
 
     /**
      * Creates a loop for a simulation. The workloads of other namespaces only hold capacity, and
-     * can be preempted.
+     * can be preempted. Waiting workloads are retried without a pause.
      */
     public SchedulingLoop(PlacementDecider decider, Predicate<Namespace> isScheduled) {
+        this(decider, isScheduled, Duration.ZERO);
+    }
+
+    private SchedulingLoop(
+            PlacementDecider decider,
+            Predicate<Namespace> isScheduled,
+            Duration maxCapacityBackoff) {
         this.isScheduled = isScheduled;
+        this.capacityBackoff = new CapacityBackoff(maxCapacityBackoff);
+        this.workQueue = new WorkQueue(cache, workloads, inFlight, view, capacityBackoff);
         this.scheduler =
                 new BatchScheduler(decider, cache, workloads, inFlight, view, workQueue, skipped);
     }
@@ -121,6 +133,7 @@ public final class SchedulingLoop {
                 Stream.of(
                                 hasMoreWork ? Optional.of(now) : Optional.<Instant>empty(),
                                 retries.nextDeadline(),
+                                capacityBackoff.nextDeadline(),
                                 scheduler.nextDeadline(),
                                 selector.nextDeadline(),
                                 quotaReporter.nextDeadline(),
@@ -307,7 +320,7 @@ public final class SchedulingLoop {
             Term leaderTerm, PolicyMatcher matcher, Instant now, List<SchedulingEffect> effects) {
         int freeSlots = MAX_IN_FLIGHT - inFlight.size();
         List<ResourceKey> keys =
-                workQueue.poll(freeSlots).stream()
+                workQueue.poll(freeSlots, now).stream()
                         .filter(key -> isScheduled.test(key.namespace()))
                         .toList();
         WorkloadSelector.Batch batch = selector.select(keys, matcher, now);

@@ -318,6 +318,41 @@ final class TenantIsolationTest {
         assertThat(decider.requests).isEmpty();
     }
 
+    @Test
+    void waitingWorkloadsAreNotRetriedAfterEveryChange() {
+        applyWaitingWorkloads(100);
+        decider.requests.clear();
+
+        for (int i = 0; i < 20; i++) {
+            harness.delete(WEB).apply(WEB).advanceTime(Duration.ofMillis(100));
+        }
+
+        assertThat(decider.requests)
+                .filteredOn(request -> request.workload().ref().name().equals("waiting-0"))
+                .hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 0", "28, 1", "400, 10"})
+    void waitingWorkloadsTakeFreedCapacityAfterABoundedPause(int waiting, int seconds) {
+        applyWaitingWorkloads(waiting);
+
+        harness.delete(WEB)
+                .with(aCluster("fra").withCores(1_000_000))
+                .advanceTime(Duration.ofSeconds(seconds));
+
+        assertThat(harness.replicasByCluster("waiting-0-deployment")).containsOnlyKeys("fra");
+    }
+
+    private void applyWaitingWorkloads(int count) {
+        harness.apply(
+                        IntStream.range(0, count)
+                                .mapToObj(i -> deployment("waiting-" + i, 1, "1000"))
+                                .toArray(Document[]::new))
+                .advanceTime(Duration.ofMinutes(1));
+        assertThat(harness.replicasByCluster("waiting-0-deployment")).isEmpty();
+    }
+
     /** A namespace gets no more decisions in a batch once their estimated cost reaches 256. */
     @ParameterizedTest
     @CsvSource({"1, 256", "100, 3", "1000000, 1"})

@@ -20,6 +20,7 @@ import dev.portolan.scheduler.loop.cache.WorkloadCache;
 import dev.portolan.scheduler.loop.policy.WorkloadAffinityIndex;
 import dev.portolan.scheduler.loop.view.SchedulingView;
 
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -51,6 +52,7 @@ public final class WorkQueue {
     private final WorkloadCache workloads;
     private final InFlightPlacements inFlight;
     private final SchedulingView view;
+    private final CapacityBackoff backoff;
     private final WatchEventClassifier classifier = new WatchEventClassifier();
 
     /**
@@ -75,9 +77,6 @@ public final class WorkQueue {
      */
     private final Map<ResourceKey, Integer> followDepths = new HashMap<>();
 
-    /** True if capacity may have become available since the last poll. */
-    private boolean capacityFreed;
-
     /**
      * A change of a workload's clusters or labels, which may affect workloads that have affinity or
      * anti-affinity to it.
@@ -90,11 +89,13 @@ public final class WorkQueue {
             ClusterCache cache,
             WorkloadCache workloads,
             InFlightPlacements inFlight,
-            SchedulingView view) {
+            SchedulingView view,
+            CapacityBackoff backoff) {
         this.cache = cache;
         this.workloads = workloads;
         this.inFlight = inFlight;
         this.view = view;
+        this.backoff = backoff;
     }
 
     /** Discards all state and queues every placement. Called after the store is listed. */
@@ -136,13 +137,15 @@ public final class WorkQueue {
                 if (WatchEventClassifier.differs(event, "spec", "clusters")) {
                     track(new AffinityChange(key, workloads.labels(key)));
                 }
-                capacityFreed |= WatchEventClassifier.mayFreeCapacity(event);
+                if (WatchEventClassifier.mayFreeCapacity(event)) {
+                    onCapacityFreed();
+                }
             }
             case APPLICATION ->
                     placementProtectedBy(key)
                             .ifPresentOrElse(queue::add, () -> addNamespace(key.namespace()));
             case ROLLOUT -> queue.add(Rollout.placementKey(key));
-            case UNPLACED -> capacityFreed = true;
+            case UNPLACED -> onCapacityFreed();
             case QUOTA ->
                     workloads.placementKeysIn(key.namespace()).stream()
                             .filter(this::mayLackCapacity)
@@ -272,15 +275,15 @@ public final class WorkQueue {
         queue.addAll(placements);
     }
 
-    /** Makes the next poll queue all placements that are short of capacity. */
+    /** Makes a poll queue all placements that are short of capacity, after their backoff. */
     public void onCapacityFreed() {
-        capacityFreed = true;
+        backoff.onCapacityFreed();
     }
 
     /** Removes and returns up to {@code limit} placements that are not in flight. */
-    public List<ResourceKey> poll(int limit) {
+    public List<ResourceKey> poll(int limit, Instant now) {
         addAffectedByAffinity();
-        addWaitingForCapacity();
+        addWaitingForCapacity(now);
         var costs = new DecisionCostEstimator(cache, workloads, changedDependencies.keySet());
         List<ResourceKey> batch = queue.poll(Math.max(0, limit), busyKeys(), costs::estimate);
         for (ResourceKey key : batch) {
@@ -352,9 +355,9 @@ public final class WorkQueue {
         capacityLimited.remove(placement);
     }
 
-    private void addWaitingForCapacity() {
-        if (capacityFreed) {
-            capacityFreed = false;
+    private void addWaitingForCapacity(Instant now) {
+        if (backoff.isDue(now)) {
+            backoff.onRetried(cache.unplaced().size() + capacityLimited.size(), now);
             queue.addAll(cache.unplaced());
             inFlight.forEach((key, placement) -> {
                 if (placement.status().unplaced() > 0) {

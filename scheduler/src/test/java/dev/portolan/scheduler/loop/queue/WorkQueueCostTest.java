@@ -25,6 +25,8 @@ import dev.portolan.scheduler.loop.view.SchedulingView;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,7 +48,8 @@ final class WorkQueueCostTest {
                     cache,
                     workloads,
                     inFlight,
-                    new SchedulingView(cache, workloads, inFlight, changes));
+                    new SchedulingView(cache, workloads, inFlight, changes),
+                    new CapacityBackoff(Duration.ZERO));
 
     @BeforeEach
     void loadWorkloads() {
@@ -118,7 +121,8 @@ final class WorkQueueCostTest {
                 new WatchEvent(
                         WatchEvent.Type.DELETED, deleted.revision(), deleted, Optional.empty()));
 
-        assertThat(queue.poll(ADDED)).noneMatch(queued -> queued.name().startsWith("old"));
+        assertThat(queue.poll(ADDED, Instant.EPOCH))
+                .noneMatch(queued -> queued.name().startsWith("old"));
     }
 
     private static Document clusterOverrideOf(String name) {
@@ -152,7 +156,7 @@ final class WorkQueueCostTest {
                         before));
         List<String> names = new ArrayList<>();
         while (queue.hasReady()) {
-            queue.poll(ADDED).forEach(key -> names.add(key.name()));
+            queue.poll(ADDED, Instant.EPOCH).forEach(key -> names.add(key.name()));
         }
         return names;
     }
@@ -164,7 +168,7 @@ final class WorkQueueCostTest {
                     new WatchEvent(
                             WatchEvent.Type.ADDED, object.revision(), object, Optional.empty()));
         }
-        return queue.poll(ADDED);
+        return queue.poll(ADDED, Instant.EPOCH);
     }
 
     private StoredObject put(ResourceType type, Document manifest) {
