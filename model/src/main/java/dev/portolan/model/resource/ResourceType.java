@@ -1,5 +1,7 @@
 package dev.portolan.model.resource;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 
 /**
@@ -156,6 +158,20 @@ public record ResourceType(String group, String plural) implements Comparable<Re
         }
         int byGroup = group.compareTo(other.group);
         return byGroup != 0 ? byGroup : plural.compareTo(other.plural);
+    }
+
+    /** Written out, because a record's own method is slow until it is fully optimised. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return this == other
+                || (other instanceof ResourceType type
+                        && plural.equals(type.plural)
+                        && group.equals(type.group));
+    }
+
+    @Override
+    public int hashCode() {
+        return group.hashCode() * 31 + plural.hashCode();
     }
 
     /**

@@ -39,8 +39,8 @@ final class MemberClusterStatusBuilder {
 
     private MemberClusterStatusBuilder() {}
 
-    /** Returns the object with its new status, or empty if the status is unchanged. */
-    static Optional<Document> next(
+    /** Returns the member's new status, or empty if it is unchanged. */
+    static Optional<MemberCluster.Status> next(
             Document stored,
             MemberView view,
             ServingRule servingRule,
@@ -76,9 +76,11 @@ final class MemberClusterStatusBuilder {
             conditions.removeIf(condition -> condition.type().equals(NAMESPACES_RETAINED));
         }
         MemberCluster.Status after = buildStatus(stored, conditions, view, placedTypes, now);
-        return after.equals(member.status())
-                ? Optional.empty()
-                : Optional.of(stored.edit(root -> root.set("status", Json.tree(after))));
+        return after.equals(member.status()) ? Optional.empty() : Optional.of(after);
+    }
+
+    static Document withStatus(Document stored, MemberCluster.Status status) {
+        return stored.edit(root -> root.set("status", Json.tree(status)));
     }
 
     private static Condition retainedNamespaces(MemberView view, Instant now) {

@@ -105,15 +105,14 @@ public final class MemberStatusReporter implements Reconciler<ClusterName> {
         }
         Instant now = leader.clock().instant();
         Optional<Member> stored = snapshot.get().members().find(member);
-        Optional<Document> next =
+        Optional<MemberCluster.Status> next =
                 stored.flatMap(found -> nextStatus(found, snapshot.get(), views, now));
         if (next.isPresent()) {
             Duration sinceWrite =
                     Duration.between(lastWrites.getOrDefault(member, Instant.EPOCH), now).abs();
             StoredObject object = stored.orElseThrow().object();
             if (sinceWrite.compareTo(MIN_WRITE_INTERVAL) < 0
-                    && MemberCluster.read(next.get())
-                            .status()
+                    && next.get()
                             .conditions()
                             .equals(stored.get().cluster().status().conditions())) {
                 return ReconcileResult.after(MIN_WRITE_INTERVAL.minus(sinceWrite));
@@ -132,7 +131,7 @@ public final class MemberStatusReporter implements Reconciler<ClusterName> {
                         leader.options().resyncInterval()));
     }
 
-    private Optional<Document> nextStatus(
+    private Optional<MemberCluster.Status> nextStatus(
             Member member,
             FederationSnapshot snapshot,
             Map<ClusterName, MemberView> views,
@@ -160,7 +159,8 @@ public final class MemberStatusReporter implements Reconciler<ClusterName> {
      * Returns false after a conflict. A status that is too large must not stop those of the
      * templates.
      */
-    private boolean write(StoredObject before, Document after) {
+    private boolean write(StoredObject before, MemberCluster.Status status) {
+        Document after = MemberClusterStatusBuilder.withStatus(before.content(), status);
         try {
             return leader.store().write(Write.update(before.key(), after, before.revision()))
                     instanceof WriteOutcome.Written;

@@ -155,11 +155,12 @@ class MemberClusterStatusBuilderTest {
     private static Optional<Document> next(
             Document stored, MemberView view, Instant now, ResourceType... placed) {
         return MemberClusterStatusBuilder.next(
-                stored,
-                view,
-                new ServingRule(List.of(), Map.of(), MembersOptions.DEFAULTS, now),
-                Set.of(placed),
-                now);
+                        stored,
+                        view,
+                        new ServingRule(List.of(), Map.of(), MembersOptions.DEFAULTS, now),
+                        Set.of(placed),
+                        now)
+                .map(status -> MemberClusterStatusBuilder.withStatus(stored, status));
     }
 
     private static LatencySample sample(double millis) {

@@ -143,6 +143,9 @@ class ServingRuleTest {
                         name,
                         (_, before) ->
                                 MemberClusterStatusBuilder.next(before, view, rule, Set.of(), now)
+                                        .map(status ->
+                                                MemberClusterStatusBuilder.withStatus(
+                                                        before, status))
                                         .orElse(before)));
     }
 
