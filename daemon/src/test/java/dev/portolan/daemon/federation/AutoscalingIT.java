@@ -27,6 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -257,6 +259,22 @@ class AutoscalingIT {
         assertThat(run("get", "deployment", "preview", "-o", "jsonpath={.spec.replicas}"))
                 .isIn("0", "2");
 
+        // The example's next rule may be due during this test.
+        run(
+                "patch",
+                "scalingschedule",
+                "preview",
+                "--type=merge",
+                "-p",
+                """
+                {"spec": {"rules": [{"name": "far", "schedule": "0 0 1 %d *", "replicas": 3}]}}
+                """
+                        .formatted(LocalDate.now(ZoneOffset.UTC).plusMonths(6).getMonthValue()));
+        run(
+                "wait",
+                "scalingschedule/preview",
+                "--for=jsonpath={.status.active}=far",
+                "--timeout=60s");
         run("scale", "deployment/preview", "--replicas=7");
         run(
                 "patch",
@@ -268,6 +286,12 @@ class AutoscalingIT {
                 {"spec": {"rules": [{"name": "always", "schedule": "@hourly", "duration": "2h", "minReplicas": 12}]}}
                 """);
         awaitShares(6, 6);
+        // The autoscaler can read the edit one period before the schedule's status shows it.
+        run(
+                "wait",
+                "scalingschedule/shop",
+                "--for=jsonpath={.status.active}=always",
+                "--timeout=60s");
         assertThat(run("get", "scalingschedule", "shop")).containsPattern("True +always");
         assertThat(autoscaler().at("spec", "maxReplicas").asInt()).isEqualTo(6);
 
