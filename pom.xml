@@ -101,6 +101,7 @@
     <portolan.summary>--module=${project.artifactId}</portolan.summary>
 
     <!-- Libraries -->
+    <aws-sdk.version>2.61.5</aws-sdk.version>
     <atomix.version>3.1.12</atomix.version>
     <cel.version>0.15.0</cel.version>
     <nimbus.version>10.10</nimbus.version>
@@ -761,6 +762,31 @@
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
         <version>${nimbus.version}</version>
+      </dependency>
+      <!-- The SDK's other HTTP clients would add Apache HttpClient and a second version of Netty. -->
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>s3</artifactId>
+        <version>${aws-sdk.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>url-connection-client</artifactId>
+        <version>${aws-sdk.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.crypto.tink</groupId>

@@ -283,6 +283,18 @@ tests:
       - {alertname: PortolanDrillFailed, eval_time: 4m}
       - {alertname: PortolanDrillFailed, eval_time: 7m, exp_alerts: [{exp_labels: {severity: warning, job: portolan, namespace: shop, application: db},
           exp_annotations: {summary: "The last recovery drill of shop/db failed.", runbook_url: deploy/prometheus/runbooks/PortolanDrillFailed.md}}]}
+  - interval: 1m
+    input_series:
+      - {series: 'portolan_dr_backed_up{job="portolan",instance="a",namespace="shop",application="db"}', values: 0x20}
+      - {series: 'portolan_dr_backed_up{job="portolan",instance="a",namespace="shop",application="cart"}', values: 1x20}
+      - {series: 'portolan_backup_location_healthy{job="portolan",instance="a",location="offsite"}', values: 0x20}
+    alert_rule_test:
+      - {alertname: PortolanBackupFailing, eval_time: 14m}
+      - {alertname: PortolanBackupFailing, eval_time: 17m, exp_alerts: [{exp_labels: {severity: warning, job: portolan, namespace: shop, application: db},
+          exp_annotations: {summary: "The backups of shop/db fail, or are late.", runbook_url: deploy/prometheus/runbooks/PortolanBackupFailing.md}}]}
+      - {alertname: PortolanBackupLocationFailing, eval_time: 14m}
+      - {alertname: PortolanBackupLocationFailing, eval_time: 17m, exp_alerts: [{exp_labels: {severity: warning, job: portolan, location: offsite},
+          exp_annotations: {summary: "The control cluster cannot use the BackupLocation offsite.", runbook_url: deploy/prometheus/runbooks/PortolanBackupLocationFailing.md}}]}
   # A second federation, and the link to the runbook.
   - interval: 1m
     external_labels: {portolan_runbooks: "https://docs.example.org/runbooks"}

@@ -256,3 +256,17 @@ groups:
         annotations:
           summary: "The last recovery drill of {{ $labels.namespace }}/{{ $labels.application }} failed."
           runbook_url: '{{ or $externalLabels.portolan_runbooks "deploy/prometheus/runbooks" }}/PortolanDrillFailed.md'
+      - alert: PortolanBackupFailing
+        expr: max by (job, namespace, application) (portolan_dr_backed_up) == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The backups of {{ $labels.namespace }}/{{ $labels.application }} fail, or are late."
+          runbook_url: '{{ or $externalLabels.portolan_runbooks "deploy/prometheus/runbooks" }}/PortolanBackupFailing.md'
+      - alert: PortolanBackupLocationFailing
+        expr: max by (job, location) (portolan_backup_location_healthy) == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The control cluster cannot use the BackupLocation {{ $labels.location }}."
+          runbook_url: '{{ or $externalLabels.portolan_runbooks "deploy/prometheus/runbooks" }}/PortolanBackupLocationFailing.md'

@@ -197,7 +197,10 @@ spec:
                         description: "The volume group whose snapshot it is, as NAMESPACE/APPLICATION/GROUP."
                       copy:
                         type: "string"
-                        description: "The name of a RetainedCopy; empty for the member's replica."
+                        description: "The name of a RetainedCopy, or of a backup; empty for the member's replica."
+                      location:
+                        type: "string"
+                        description: "For a backup, the BackupLocation from which the member downloads it."
                   generation:
                     type: "integer"
                     format: "int64"
@@ -206,6 +209,87 @@ spec:
               trial:
                 type: "string"
                 description: "A token that asks for a trial restore before a planned move or a Restore."
+              backup:
+                type: "object"
+                description: "The granted primary's work with buckets."
+                properties:
+                  credentials:
+                    type: "string"
+                    description: "The digest of the group's Secret in portolan-system."
+                  rule:
+                    description: "Absent if the primary only restores a backup."
+                    type: "object"
+                    required:
+                    - "location"
+                    properties:
+                      location:
+                        type: "string"
+                        minLength: 1
+                        maxLength: 253
+                        description: "The name of a BackupLocation."
+                      interval:
+                        default: "1h"
+                        description: "The time between backups. Each is the newest snapshot, so they are at least a third of the RPO apart."
+                        type: "string"
+                        pattern: "^([0-9]+(\\.[0-9]+)?(ms|s|m|h|d))+$"
+                      retention:
+                        description: "The backups that the bucket keeps. If absent: latest 2, hourly 24 and daily 14."
+                        type: "object"
+                        properties:
+                          latest:
+                            type: "integer"
+                            format: "int32"
+                            minimum: 1
+                            maximum: 1000
+                            default: 2
+                            description: "The number of newest backups."
+                          minutely:
+                            type: "integer"
+                            format: "int32"
+                            minimum: 0
+                            maximum: 1000
+                            description: "The number of minutes whose last backup is kept."
+                          hourly:
+                            type: "integer"
+                            format: "int32"
+                            minimum: 0
+                            maximum: 1000
+                            description: "The number of hours whose last backup is kept."
+                          daily:
+                            type: "integer"
+                            format: "int32"
+                            minimum: 0
+                            maximum: 1000
+                            description: "The number of days in UTC whose last backup is kept."
+                          gracePeriod:
+                            default: "168h"
+                            description: "The time for which a backup is kept if the next one is of another epoch, or has less than half of its data."
+                            type: "string"
+                            pattern: "^([0-9]+(\\.[0-9]+)?(ms|s|m|h|d))+$"
+                      verifyInterval:
+                        description: "The time after which the primary reads the newest backup back. Never if absent."
+                        type: "string"
+                        pattern: "^([0-9]+(\\.[0-9]+)?(ms|s|m|h|d))+$"
+                  request:
+                    type: "object"
+                    description: "The wish of a RecoveryOperation."
+                    required:
+                    - "type"
+                    properties:
+                      token:
+                        type: "string"
+                        description: "Differs for each operation."
+                      type:
+                        type: "string"
+                        enum:
+                        - "Failover"
+                        - "Relocate"
+                        - "Failback"
+                        - "Drill"
+                        - "Restore"
+                        - "Backup"
+                        - "Verify"
+                        description: "The operation's type."
               mover:
                 type: "object"
                 description: "The settings for storing and sending generations, from the ReplicationPolicy."
@@ -512,6 +596,123 @@ spec:
                   pending:
                     type: "boolean"
                     description: "True while a secondary has not yet tried its storage with the current settings."
+              backup:
+                type: "object"
+                description: "A primary's report on spec.backup."
+                properties:
+                  credentials:
+                    type: "string"
+                    description: "The digest of the credentials that the agent holds."
+                  last:
+                    type: "string"
+                    format: "date-time"
+                    description: "The snapshot time of the newest backup of this epoch."
+                  verified:
+                    type: "string"
+                    format: "date-time"
+                    description: "The time at which a backup was last read back without a fault."
+                  problem:
+                    description: "The failure of the last attempt."
+                    type: "object"
+                    required:
+                    - "reason"
+                    properties:
+                      reason:
+                        type: "string"
+                        enum:
+                        - "LocationNotReady"
+                        - "InvalidSecret"
+                        - "WrongKey"
+                        - "PrefixInUse"
+                        - "NoSuchBucket"
+                        - "AccessDenied"
+                        - "BucketUnreachable"
+                        - "BucketSlow"
+                        - "BucketFull"
+                        - "BackupDamaged"
+                        - "BackupLate"
+                        - "BackupFailed"
+                        description: "The kind of problem."
+                      message:
+                        type: "string"
+                        description: "The request or the object that failed."
+                  damage:
+                    type: "object"
+                    description: "A damaged backup, until a later one has been read back."
+                    required:
+                    - "backup"
+                    properties:
+                      backup:
+                        type: "string"
+                        format: "date-time"
+                        description: "Its snapshot time."
+                      message:
+                        type: "string"
+                        description: "The fault."
+                  answer:
+                    description: "The result of the latest request."
+                    type: "object"
+                    properties:
+                      token:
+                        type: "string"
+                        description: "The request or the backup to which it belongs."
+                      problem:
+                        description: "Absent after a success."
+                        type: "object"
+                        required:
+                        - "reason"
+                        properties:
+                          reason:
+                            type: "string"
+                            enum:
+                            - "LocationNotReady"
+                            - "InvalidSecret"
+                            - "WrongKey"
+                            - "PrefixInUse"
+                            - "NoSuchBucket"
+                            - "AccessDenied"
+                            - "BucketUnreachable"
+                            - "BucketSlow"
+                            - "BucketFull"
+                            - "BackupDamaged"
+                            - "BackupLate"
+                            - "BackupFailed"
+                            description: "The kind of problem."
+                          message:
+                            type: "string"
+                            description: "The request or the object that failed."
+                  download:
+                    description: "The result of the last attempt to fetch the backup that is being restored."
+                    type: "object"
+                    properties:
+                      token:
+                        type: "string"
+                        description: "The request or the backup to which it belongs."
+                      problem:
+                        description: "Absent after a success."
+                        type: "object"
+                        required:
+                        - "reason"
+                        properties:
+                          reason:
+                            type: "string"
+                            enum:
+                            - "LocationNotReady"
+                            - "InvalidSecret"
+                            - "WrongKey"
+                            - "PrefixInUse"
+                            - "NoSuchBucket"
+                            - "AccessDenied"
+                            - "BucketUnreachable"
+                            - "BucketSlow"
+                            - "BucketFull"
+                            - "BackupDamaged"
+                            - "BackupLate"
+                            - "BackupFailed"
+                            description: "The kind of problem."
+                          message:
+                            type: "string"
+                            description: "The request or the object that failed."
               generationEpoch:
                 type: "integer"
                 format: "int64"
@@ -576,7 +777,10 @@ spec:
                               description: "The volume group whose snapshot it is, as NAMESPACE/APPLICATION/GROUP."
                             copy:
                               type: "string"
-                              description: "The name of a RetainedCopy; empty for the member's replica."
+                              description: "The name of a RetainedCopy, or of a backup; empty for the member's replica."
+                            location:
+                              type: "string"
+                              description: "For a backup, the BackupLocation from which the member downloads it."
                     description: "The generations, newest first."
                   beforeLosses:
                     type: "array"
@@ -612,7 +816,10 @@ spec:
                               description: "The volume group whose snapshot it is, as NAMESPACE/APPLICATION/GROUP."
                             copy:
                               type: "string"
-                              description: "The name of a RetainedCopy; empty for the member's replica."
+                              description: "The name of a RetainedCopy, or of a backup; empty for the member's replica."
+                            location:
+                              type: "string"
+                              description: "For a backup, the BackupLocation from which the member downloads it."
                     description: "The generations that are kept because a later one lacks most of their data, newest first."
                   prepared:
                     type: "integer"
@@ -942,7 +1149,10 @@ spec:
                           description: "The volume group whose snapshot it is, as NAMESPACE/APPLICATION/GROUP."
                         copy:
                           type: "string"
-                          description: "The name of a RetainedCopy; empty for the member's replica."
+                          description: "The name of a RetainedCopy, or of a backup; empty for the member's replica."
+                        location:
+                          type: "string"
+                          description: "For a backup, the BackupLocation from which the member downloads it."
                 description: "The generations, newest first."
               bytes:
                 type: "integer"

@@ -48,6 +48,19 @@ metadata: {name: "portolan:volumes"}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "portolan:volumes"}
 subjects: [{kind: ServiceAccount, name: portolan-volumes, namespace: portolan-system}]
 ---
+# The credentials for a primary's backups. Their names depend on the application.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {name: portolan-volumes, namespace: portolan-system}
+rules:
+  - {apiGroups: [""], resources: [secrets], verbs: [get]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {name: portolan-volumes, namespace: portolan-system}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: portolan-volumes}
+subjects: [{kind: ServiceAccount, name: portolan-volumes, namespace: portolan-system}]
+---
 apiVersion: apps/v1
 kind: DaemonSet
 metadata: {name: portolan-volumes, namespace: portolan-system}

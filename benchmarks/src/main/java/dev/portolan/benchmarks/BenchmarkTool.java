@@ -27,6 +27,7 @@ public enum BenchmarkTool {
     RESTIC("restic"),
     RSYNC("rsync"),
     TASKSET("util-linux"),
+    WEED("seaweedfs (Debian 12 has none: run scripts/ci-prerequisites weed)"),
     WRK("wrk");
 
     private final String debianPackage;

@@ -6,6 +6,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.rollout.Rollout;
+import dev.portolan.model.volume.BackupLocation;
 import dev.portolan.model.volume.ProtectedApplication;
 
 import io.prometheus.metrics.model.registry.MultiCollector;
@@ -50,6 +51,12 @@ final class FederationMetrics implements MultiCollector {
                 ResourceType.MEMBER_CLUSTERS,
                 stored -> MemberMetrics.add(samples, MemberCluster.read(stored.content())));
         forEach(state, ResourceType.PLACEMENTS, workloads.startScrape(samples));
+        forEach(
+                state,
+                ResourceType.BACKUP_LOCATIONS,
+                stored ->
+                        RecoveryMetrics.add(
+                                samples, BackupLocation.read(stored.content()), clock.instant()));
         RolloutMetrics.addZeros(samples);
         forEach(
                 state,

@@ -1,8 +1,10 @@
 package dev.portolan.telemetry;
 
 import dev.portolan.control.store.state.FederationState;
+import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.volume.BackupLocation;
 import dev.portolan.model.volume.DrillResult;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.Recovery;
@@ -14,6 +16,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 
 /**
  * The gauges {@code portolan_dr_*} of a protected application. The lag is computed at each scrape,
@@ -77,7 +80,55 @@ final class RecoveryMetrics {
                     "portolan_dr_last_drill_data_age_seconds",
                     "Age of the data that the last drill restored.");
 
+    private static final Family BACKED_UP =
+            new Family(
+                    "portolan_dr_backed_up",
+                    "1 while the backups succeed, and 0 while they fail or are late.");
+    private static final Family BACKUP_TIMESTAMP =
+            new Family(
+                    "portolan_dr_last_backup_timestamp_seconds",
+                    "Unix time of the snapshot in the newest backup.");
+    private static final Family LOCATION_HEALTHY =
+            new Family(
+                    "portolan_backup_location_healthy",
+                    "1 while a bucket is Ready and any backups of the control cluster succeed,"
+                            + " otherwise 0.");
+    private static final Family CONTROL_BACKUP_TIMESTAMP =
+            new Family(
+                    "portolan_backup_last_control_timestamp_seconds",
+                    "Unix time of the control cluster's newest backup in a bucket.");
+
     private RecoveryMetrics() {}
+
+    static void add(GaugeSamples samples, BackupLocation location, Instant now) {
+        Labels labels = Labels.of("location", location.name());
+        List<Condition> conditions = location.status().conditions();
+        // A reconciliation that times out writes no condition.
+        boolean isLate =
+                location.spec()
+                        .controlCluster()
+                        .filter(schedule ->
+                                location.status()
+                                        .lastControlBackup()
+                                        .filter(last ->
+                                                last.plus(
+                                                                schedule.intervalDuration()
+                                                                        .multipliedBy(2))
+                                                        .isAfter(now))
+                                        .isEmpty())
+                        .isPresent();
+        samples.add(
+                LOCATION_HEALTHY,
+                labels,
+                !isLate
+                        && !conditions.isEmpty()
+                        && conditions.stream().allMatch(Condition::isTrue));
+        location.status()
+                .lastControlBackup()
+                .ifPresent(time ->
+                        samples.add(
+                                CONTROL_BACKUP_TIMESTAMP, labels, (double) time.getEpochSecond()));
+    }
 
     static void add(
             GaugeSamples samples,
@@ -120,6 +171,12 @@ final class RecoveryMetrics {
         status.lastRecovery()
                 .ifPresent(recovery ->
                         add(samples, labels.add("type", recovery.type().name()), recovery));
+        Condition.find(status.conditions(), ProtectedApplication.Status.BACKED_UP)
+                .filter(condition -> !condition.status().equals("Unknown"))
+                .ifPresent(condition -> samples.add(BACKED_UP, labels, condition.isTrue()));
+        status.lastBackup()
+                .ifPresent(time ->
+                        samples.add(BACKUP_TIMESTAMP, labels, (double) time.getEpochSecond()));
         status.lastDrill().ifPresent(drill -> add(samples, labels, drill));
         state.get(ResourceKey.of(ResourceType.REPLICATION_POLICIES, application.spec().policyRef()))
                 .map(policy -> ReplicationPolicy.read(policy.content()).spec().rpoDuration())

@@ -19,6 +19,7 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.rollout.RolloutSnapshot;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.model.volume.VolumeBackup;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.workload.ReservationAnnotation;
 import dev.portolan.model.workload.ServiceRef;
@@ -95,6 +96,7 @@ public final class WriteAuthorizer {
             checkHooks(write);
             checkScalingSchedule(write);
             checkRecoveryOperation(write);
+            checkBackups(write);
             checkCredentials(write);
             checkPriorityClass(write);
             checkRelease(write);
@@ -265,6 +267,22 @@ public final class WriteAuthorizer {
         }
         Namespace namespace = write.key().namespace();
         Document operation = write.object();
+        if (Set.of("Backup", "Verify").contains(operation.text("spec", "type"))) {
+            return; // They move nothing.
+        }
+        List<String> source = List.of(operation.text("spec", "restore", "backupOf").split("/", -1));
+        if (source.size() == 2
+                && (!source.getFirst().equals(namespace.name())
+                        || operation.has("spec", "restore", "location"))) {
+            require(
+                    write,
+                    VolumeBackup.RESTORE_VERB,
+                    new ResourceKey(
+                            ResourceType.PROTECTED_APPLICATIONS,
+                            Namespace.of(source.getFirst()),
+                            source.getLast()),
+                    "the operation reads the data of another namespace or location");
+        }
         List<String> targets =
                 operation
                         .optionalText("spec", "target")
@@ -285,6 +303,17 @@ public final class WriteAuthorizer {
                                 RecoveryOperation.ATTEST_VERB,
                                 new ResourceKey(ResourceType.MEMBER_CLUSTERS, namespace, member),
                                 "a false spec.attestStopped lets two members write at once"));
+    }
+
+    private void checkBackups(ObjectWrite write) {
+        if (write.type().equals(ResourceType.BACKUP_LOCATIONS)
+                && (write.changes("spec") || write.changes("status"))) {
+            requireClusterAdmin(
+                    write.caller(), write.key(), "it can receive all Secrets and volumes");
+        }
+        if (write.type().equals(ResourceType.VOLUME_BACKUPS) && write.changes("status")) {
+            requireClusterAdmin(write.caller(), write.key(), "it decides what a restore reads");
+        }
     }
 
     private List<String> replicaMembers(Document operation) {

@@ -18,10 +18,12 @@ import dev.portolan.model.service.DnsEndpoint;
 import dev.portolan.model.service.GlobalName;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.service.ZoneDelegation;
+import dev.portolan.model.volume.BackupLocation;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.RetainedCopy;
+import dev.portolan.model.volume.VolumeBackup;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.workload.ResourceInterpreter;
 
@@ -54,6 +56,8 @@ final class ModelDecodingCheck implements AdmissionCheck {
                     Map.entry(ResourceType.VOLUME_GROUPS, VolumeGroup::read),
                     Map.entry(ResourceType.RECOVERY_OPERATIONS, RecoveryOperation::read),
                     Map.entry(ResourceType.RETAINED_COPIES, RetainedCopy::read),
+                    Map.entry(ResourceType.BACKUP_LOCATIONS, BackupLocation::read),
+                    Map.entry(ResourceType.VOLUME_BACKUPS, VolumeBackup::read),
                     Map.entry(ResourceType.RESOURCE_INTERPRETERS, ResourceInterpreter::validate),
                     Map.entry(ResourceType.SCALING_SCHEDULES, ScalingSchedule::read),
                     Map.entry(ResourceType.GLOBAL_NAMES, GlobalName::read),

@@ -31,6 +31,8 @@ final class FederationKinds {
                     "protectedapplications",
                     "recoveryoperations",
                     "retainedcopies",
+                    "backuplocations",
+                    "volumebackups",
                     "dnsendpoints",
                     "clusterprofiles",
                     "serviceexports",

@@ -126,6 +126,50 @@ final class RecoveryWritesTest {
     }
 
     @Test
+    void theBackupsOfAnotherNamespaceNeedTheVerbRestore() {
+        api.expect(201, "root", "POST", BINDINGS, binding("edda", "edit"));
+        String operations = PORTOLAN_API + "recoveryoperations";
+        String restore = ",'restore':{'asOf':'2026-03-01T00:00:00Z','backupOf':'%s/db'}";
+
+        api.expect(201, "edda", "POST", operations, failover("own", restore.formatted("default")));
+        assertThat(
+                        api.expect(
+                                        403,
+                                        "edda",
+                                        "POST",
+                                        operations,
+                                        failover("theirs", restore.formatted("bank")))
+                                .text("message"))
+                .contains("restore", "reads the data of another namespace");
+        api.expect(
+                403,
+                "edda",
+                "POST",
+                operations,
+                failover(
+                        "foreign",
+                        restore.formatted("default").replace("{", "{'location':'other',")));
+        api.expect(201, "root", "POST", operations, failover("theirs", restore.formatted("bank")));
+    }
+
+    @Test
+    void aBackupLocationIsCheckedAtTheWrite() {
+        String locations = "/apis/portolan.dev/v1alpha1/backuplocations";
+        String location =
+                "{'metadata':{'name':'a'},'spec':{'secretName':'a','s3':{'bucket':'backups',%s}}}";
+
+        for (String field :
+                List.of(
+                        "'endpoint':'s3.example.com'",
+                        "'prefix':'a/../b'",
+                        "'caBundle':'none'",
+                        "'objectLock':{'duration':'0s'}")) {
+            api.expect(422, "root", "POST", locations, location.formatted(field));
+        }
+        api.expect(201, "root", "POST", locations, location.formatted("'prefix':'/a/b/'"));
+    }
+
+    @Test
     void hooksNeedTheRightToChangeTheWorkload() {
         api.expect(
                 201,

@@ -28,9 +28,11 @@ import dev.portolan.model.service.DnsEndpoint;
 import dev.portolan.model.service.GlobalName;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.service.ZoneDelegation;
+import dev.portolan.model.volume.BackupLocation;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.RetainedCopy;
+import dev.portolan.model.volume.VolumeBackup;
 import dev.portolan.model.volume.VolumeDrill;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
@@ -84,6 +86,9 @@ class BundledCrdsTest {
                 Arguments.of("replicationpolicies", "spec", ReplicationPolicy.Spec.class),
                 Arguments.of("protectedapplications", "spec", ProtectedApplication.Spec.class),
                 Arguments.of("protectedapplications", "status", ProtectedApplication.Status.class),
+                Arguments.of("backuplocations", "spec", BackupLocation.Spec.class),
+                Arguments.of("backuplocations", "status", BackupLocation.Status.class),
+                Arguments.of("volumebackups", "status", VolumeBackup.Status.class),
                 Arguments.of("retainedcopies", "spec", RetainedCopy.Spec.class),
                 Arguments.of("retainedcopies", "status", RetainedCopy.Status.class),
                 Arguments.of("volumedrills", "spec", VolumeDrill.Spec.class),

@@ -23,6 +23,7 @@ import dev.portolan.benchmarks.members.ProtectedIdleSuite;
 import dev.portolan.benchmarks.members.RealMembersSuite;
 import dev.portolan.benchmarks.members.StartSuite;
 import dev.portolan.benchmarks.placement.PlacementSuite;
+import dev.portolan.benchmarks.volumes.BucketSuite;
 import dev.portolan.benchmarks.volumes.VolumesSuite;
 
 import picocli.CommandLine;
@@ -72,6 +73,7 @@ public final class BenchCommand implements Callable<Integer> {
                     new StartSuite(),
                     new RealMembersSuite(),
                     new VolumesSuite(),
+                    new BucketSuite(),
                     new CliSuite());
 
     @Spec private CommandSpec spec;

@@ -58,7 +58,7 @@ public final class VolumesSuite implements BenchmarkSuite {
 
     @Override
     public List<BenchmarkTool> requiredTools() {
-        return List.of(BenchmarkTool.RSYNC, BenchmarkTool.RESTIC);
+        return List.of(BenchmarkTool.RSYNC, BenchmarkTool.RESTIC, BenchmarkTool.WEED);
     }
 
     @Override
@@ -66,6 +66,7 @@ public final class VolumesSuite implements BenchmarkSuite {
         // The first run warms up the JVM, as an agent that has been running is.
         measureDatabase(64, false, _ -> {});
         measureDatabase(quick ? 128 : 2048, true, rows);
+        new BucketSuite().run(quick, rows);
         if (ReflinkPause.isPossible()) {
             measurePause(quick ? 160 : 10_240, rows);
         } else {
@@ -282,7 +283,7 @@ public final class VolumesSuite implements BenchmarkSuite {
     }
 
     /** Writes files of random bytes, 1000 per directory, and returns those of the first. */
-    private static List<Path> fill(Path volume, int count, int fileBytes) throws IOException {
+    static List<Path> fill(Path volume, int count, int fileBytes) throws IOException {
         var random = new Random(1);
         byte[] chunk = new byte[Math.min(fileBytes, MEBIBYTE)];
         List<Path> files = new ArrayList<>();
@@ -306,7 +307,7 @@ public final class VolumesSuite implements BenchmarkSuite {
     }
 
     /** Overwrites each page with a probability of 1 %, and returns the number of bytes changed. */
-    private static long changeOnePercent(List<Path> files) throws IOException {
+    static long changeOnePercent(List<Path> files) throws IOException {
         var random = new Random(2);
         byte[] page = new byte[DATABASE_PAGE_BYTES];
         long changedBytes = 0;

@@ -6,6 +6,7 @@ import dev.portolan.cli.recovery.ProtectionReport;
 import dev.portolan.cli.recovery.RecoveryClient;
 import dev.portolan.cli.recovery.RecoveryPlan;
 import dev.portolan.cli.recovery.RecoveryRun;
+import dev.portolan.cli.recovery.RestorePlan;
 import dev.portolan.cli.recovery.RetainedReport;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Namespace;
@@ -14,6 +15,7 @@ import dev.portolan.model.volume.DrillOptions;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RetainedCopy;
+import dev.portolan.model.volume.VolumeBackup;
 
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +31,14 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** {@code portolan dr}: shows and moves the primaries of applications with replicated volumes. */
 @Command(
@@ -41,6 +46,9 @@ import java.util.Optional;
         subcommands = {DrRestoreCommand.class, DrFetchCommand.class},
         description = "Shows and recovers applications whose volumes are replicated.")
 public final class DrCommand {
+    static final String LOCATION_HELP =
+            "With --from-backup, the BackupLocation to read (default: that of the policy).";
+
     @Mixin private OutputOptions output;
     @Mixin private ControlAccessOptions server;
 
@@ -81,6 +89,20 @@ public final class DrCommand {
                 description =
                         "The time to wait for each wave (default: ${DEFAULT-VALUE}). Its operations"
                                 + " continue after a timeout.")
+        private int timeoutSeconds = 1800;
+    }
+
+    /** The options of the commands that write or read a backup. */
+    static final class BucketOptions {
+        @Mixin private ApplicationSelection selection = new ApplicationSelection();
+        @Mixin private ChangeTracker change = new ChangeTracker();
+
+        @Option(
+                names = "--timeout",
+                paramLabel = "SECONDS",
+                description =
+                        "The time to wait (default: ${DEFAULT-VALUE}). The operations continue"
+                                + " after a timeout.")
         private int timeoutSeconds = 1800;
     }
 
@@ -134,9 +156,108 @@ public final class DrCommand {
                                     "Declares that the application has stopped on this member and"
                                             + " cannot restart there. If that is false, two members"
                                             + " write at once.")
-                    Optional<ClusterName> attestStopped)
+                    Optional<ClusterName> attestStopped,
+            @Option(
+                            names = "--from-backup",
+                            description =
+                                    "Starts from a backup in a bucket, so no member needs a copy."
+                                            + " Requires --to.")
+                    boolean fromBackup,
+            @Option(
+                            names = "--as-of",
+                            paramLabel = "TIME",
+                            description =
+                                    "With --from-backup, chooses the newest backup at or before"
+                                            + " this time, such as 2026-03-01T03:00:00Z (default:"
+                                            + " now).")
+                    Optional<OffsetDateTime> asOf,
+            @Option(names = "--location", paramLabel = "NAME", description = LOCATION_HELP)
+                    Optional<String> location)
             throws InterruptedException, IOException {
-        return move(RecoveryOperation.Type.Failover, options, attestStopped, Optional.empty());
+        if (!fromBackup && asOf.isEmpty() && location.isEmpty()) {
+            return move(RecoveryOperation.Type.Failover, options, attestStopped, Optional.empty());
+        }
+        ClusterName target = options.target.member;
+        if (!fromBackup || target == null) {
+            throw new ClientException(
+                    "a failover from a backup needs --from-backup and --to MEMBER");
+        }
+        return move(
+                control -> {
+                    var client = new RecoveryClient(control);
+                    return RecoveryPlan.fromBackups(
+                            options.selection.require(control),
+                            target,
+                            client.readyMembers(),
+                            client.backups(),
+                            asOf.map(OffsetDateTime::toInstant).orElseGet(Instant::now),
+                            location);
+                },
+                options,
+                attestStopped,
+                Optional.empty());
+    }
+
+    @Command(
+            name = "backups",
+            description =
+                    "Lists the backups in all buckets, also of applications that no longer exist.")
+    void backups(
+            @Option(
+                            names = {"-n", "--namespace"},
+                            paramLabel = "NAMESPACE",
+                            description = "The applications' namespace (default: all).")
+                    Optional<String> namespace) {
+        try (ControlClient control = server.connect()) {
+            List<VolumeBackup.Status> backups =
+                    new RecoveryClient(control)
+                            .backups().stream()
+                                    .filter(backup ->
+                                            namespace
+                                                    .map(backup.group().namespace().name()::equals)
+                                                    .orElse(true))
+                                    .map(VolumeBackup::status)
+                                    .sorted(Comparator.comparing(VolumeBackup.Status::group))
+                                    .toList();
+            output.print(Map.of("backups", backups), RestorePlan.summary(backups));
+        }
+    }
+
+    @Command(
+            name = "backup",
+            description = "Takes a snapshot now, and writes it to the policy's bucket.")
+    int backup(@Mixin BucketOptions options) throws InterruptedException {
+        return useBucket(RecoveryOperation.Type.Backup, options);
+    }
+
+    @Command(
+            name = "verify",
+            description =
+                    "Has the primary read the newest backup back, and check every page. A damaged"
+                            + " one is replaced by a full backup.")
+    int verify(@Mixin BucketOptions options) throws InterruptedException {
+        return useBucket(RecoveryOperation.Type.Verify, options);
+    }
+
+    private int useBucket(RecoveryOperation.Type type, BucketOptions options)
+            throws InterruptedException {
+        try (ControlClient control = server.connect()) {
+            List<ProtectedApplication> applications = options.selection.require(control);
+            options.change.beginSteps("run `kubectl get recoveryoperations -A`");
+            List<RecoveryRun.Outcome> outcomes =
+                    new RecoveryRun(
+                                    new RecoveryClient(control),
+                                    output.progressWriter(),
+                                    Duration.ofSeconds(options.timeoutSeconds))
+                            .execute(type, applications);
+            output.print(
+                    Map.of("outcomes", outcomes),
+                    outcomes.stream().filter(RecoveryRun.Outcome::succeeded).count()
+                            + " of "
+                            + outcomes.size()
+                            + " succeeded");
+            return exitCode(outcomes).value();
+        }
     }
 
     @Command(
@@ -324,9 +445,22 @@ public final class DrCommand {
             Optional<ClusterName> attestStopped,
             Optional<DrillOptions> drill)
             throws InterruptedException, IOException {
+        return move(
+                control -> options.target.plan(type, options.selection, control),
+                options,
+                attestStopped,
+                drill);
+    }
+
+    private int move(
+            Function<ControlClient, RecoveryPlan> planner,
+            MoveOptions options,
+            Optional<ClusterName> attestStopped,
+            Optional<DrillOptions> drill)
+            throws InterruptedException, IOException {
         try (ControlClient control = server.connect()) {
             var client = new RecoveryClient(control);
-            RecoveryPlan plan = options.target.plan(type, options.selection, control);
+            RecoveryPlan plan = planner.apply(control);
             output.progress(plan.report(Instant.now()));
             if (plan.movesNothing()) {
                 throw new ClientException(

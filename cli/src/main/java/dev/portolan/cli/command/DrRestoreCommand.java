@@ -10,6 +10,7 @@ import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.RetainedCopy;
+import dev.portolan.model.volume.VolumeBackup;
 
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +53,18 @@ final class DrRestoreCommand implements Callable<Integer> {
                     "Chooses among the retained snapshots of a former application of this"
                         + " namespace. It may have had the same name. See `portolan dr retained`.")
     private @Nullable String retainedFrom;
+
+    @Option(
+            names = "--from-backup",
+            arity = "0..1",
+            paramLabel = "NAMESPACE/APP",
+            description =
+                    "Chooses among the backups in a bucket: the application's own, or those of"
+                            + " another, which need not exist any more. See `portolan dr backups`.")
+    private @Nullable String fromBackup;
+
+    @Option(names = "--location", paramLabel = "NAME", description = DrCommand.LOCATION_HELP)
+    private Optional<String> location = Optional.empty();
 
     @Mixin private DrCommand.Confirmation confirmation;
 
@@ -117,7 +130,9 @@ final class DrRestoreCommand implements Callable<Integer> {
                                     Optional.ofNullable(point.generation)
                                             .map(number -> new Generation(Math.max(0, number))),
                                     Optional.empty(),
-                                    Optional.ofNullable(retainedFrom)));
+                                    Optional.ofNullable(retainedFrom),
+                                    backupOf(selected.getFirst()),
+                                    location));
             output.progress(plan.report(Instant.now()));
             confirmation.require(output);
             change.begin(RecoveryRun.howToCheck(plan.application().namespace()));
@@ -137,6 +152,24 @@ final class DrRestoreCommand implements Callable<Integer> {
     private Map<String, List<RestorePoint>> availablePoints(
             RecoveryClient client, ProtectedApplication application) {
         Map<String, List<RestorePoint>> own = application.status().restorePoints();
+        Optional<String> backupOf = backupOf(application);
+        if (backupOf.isPresent()) {
+            ClusterName primary =
+                    application
+                            .status()
+                            .primary()
+                            .orElseThrow(() ->
+                                    new ClientException(
+                                            application.qualifiedName()
+                                                    + " has no primary yet; see `portolan dr"
+                                                    + " status`"));
+            return VolumeBackup.pointsFor(
+                    client.backups(),
+                    location.orElse(application.status().backupLocation()),
+                    backupOf.get(),
+                    own.keySet(),
+                    primary);
+        }
         String former = retainedFrom;
         if (former == null) {
             return own;
@@ -154,6 +187,22 @@ final class DrRestoreCommand implements Callable<Integer> {
                             .formatted(application.namespace(), former));
         }
         return RetainedCopy.pointsFor(copies, own.keySet());
+    }
+
+    private Optional<String> backupOf(ProtectedApplication application) {
+        if (fromBackup != null && (retainedFrom != null || !fromBackup.matches("|[^/]+/[^/]+"))) {
+            throw new ClientException(
+                    "--from-backup takes nothing or NAMESPACE/APP, and excludes --retained-from");
+        }
+        if (fromBackup == null
+                ? location.isPresent()
+                : location.isEmpty() && application.status().backupLocation().isEmpty()) {
+            throw new ClientException(
+                    "--from-backup needs --location if the policy has no backup, and --location"
+                            + " needs --from-backup");
+        }
+        return Optional.ofNullable(fromBackup)
+                .map(name -> name.isEmpty() ? application.qualifiedName() : name);
     }
 
     private static Instant newestTime(Map<String, List<RestorePoint>> points) {

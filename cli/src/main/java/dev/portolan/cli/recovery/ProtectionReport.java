@@ -80,6 +80,17 @@ public record ProtectionReport(List<ProtectedApplication> applications) {
         }
         status.recovery().ifPresent(move -> notes.add("Now: " + move.describe()));
         status.lastRecovery().ifPresent(move -> notes.add("Last recovery: " + move.describe()));
+        status.lastBackup()
+                .ifPresent(time ->
+                        notes.add(
+                                "Last backup: "
+                                        + time
+                                        + status.lastBackupVerification()
+                                                .map(verified ->
+                                                        "; one was last read back at "
+                                                                + verified.truncatedTo(
+                                                                        ChronoUnit.SECONDS))
+                                                .orElse("")));
         status.lastDrill()
                 .ifPresent(drill ->
                         notes.add(

@@ -15,6 +15,7 @@ import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RetainedCopy;
+import dev.portolan.model.volume.VolumeBackup;
 
 import java.time.Duration;
 import java.util.List;
@@ -88,6 +89,13 @@ public final class RecoveryClient {
         return control.list(ResourceType.RETAINED_COPIES, Namespace.NONE).stream()
                 .map(RetainedCopy::read)
                 .filter(copy -> namespace.isNone() || copy.group().namespace().equals(namespace))
+                .toList();
+    }
+
+    /** Returns the backups in all buckets. */
+    public List<VolumeBackup> backups() {
+        return control.list(ResourceType.VOLUME_BACKUPS, Namespace.NONE).stream()
+                .map(VolumeBackup::read)
                 .toList();
     }
 

@@ -9,12 +9,16 @@ import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RecoveryOrder;
+import dev.portolan.model.volume.RestorePoint;
+import dev.portolan.model.volume.VolumeBackup;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /** The moves that a recovery would make, in order, with the loss to expect from each. Pure. */
@@ -31,6 +35,7 @@ public record RecoveryPlan(RecoveryOperation.Type type, List<Move> moves) {
      * @param epoch the application's epoch when the plan was made
      * @param lostAfter for a failover, the time of the target's newest snapshot
      * @param problem the reason why the application cannot move; otherwise empty
+     * @param backup the backup from which a failover starts
      */
     public record Move(
             int wave,
@@ -41,7 +46,8 @@ public record RecoveryPlan(RecoveryOperation.Type type, List<Move> moves) {
             Optional<ClusterName> to,
             Epoch epoch,
             Optional<Instant> lostAfter,
-            String problem) {
+            String problem,
+            Optional<RestorePoint.Choice> backup) {
         String qualifiedName() {
             return namespace + "/" + application;
         }
@@ -58,9 +64,92 @@ public record RecoveryPlan(RecoveryOperation.Type type, List<Move> moves) {
             List<ProtectedApplication> applications,
             Optional<ClusterName> target,
             Predicate<ClusterName> ready) {
+        if (type == RecoveryOperation.Type.Backup || type == RecoveryOperation.Type.Verify) {
+            throw new ClientException("a " + type + " moves nothing, and has no plan");
+        }
         if (type == RecoveryOperation.Type.Restore) {
             throw new ClientException("`portolan dr restore` shows its own plan before it asks");
         }
+        return inWaves(
+                type,
+                applications,
+                (wave, application) ->
+                        move(
+                                wave,
+                                type,
+                                application,
+                                target.or(() -> application.defaultTarget(type, ready)),
+                                ready));
+    }
+
+    /** Plans failovers that start from each application's newest backup at or before a time. */
+    public static RecoveryPlan fromBackups(
+            List<ProtectedApplication> applications,
+            ClusterName target,
+            Predicate<ClusterName> ready,
+            List<VolumeBackup> backups,
+            Instant asOf,
+            Optional<String> location) {
+        return inWaves(
+                RecoveryOperation.Type.Failover,
+                applications,
+                (wave, application) -> {
+                    ProtectedApplication.Status status = application.status();
+                    Optional<String> source = Optional.of(application.qualifiedName());
+                    Optional<Instant> oldest = Optional.empty();
+                    String problem =
+                            status.refusesOperations()
+                                    ? status.reason()
+                                    : ready.test(target) ? "" : target + " is not a ready member";
+                    try {
+                        oldest =
+                                new RestorePoint.Choice(
+                                                Optional.of(asOf),
+                                                Optional.empty(),
+                                                Optional.empty(),
+                                                Optional.empty(),
+                                                source,
+                                                location)
+                                                .resolve(
+                                                        VolumeBackup.pointsFor(
+                                                                backups,
+                                                                location.orElse(
+                                                                        status.backupLocation()),
+                                                                source.get(),
+                                                                status.restorePoints().keySet(),
+                                                                target))
+                                                .values()
+                                                .stream()
+                                                .map(RestorePoint::time)
+                                                .min(Comparator.naturalOrder());
+                    } catch (IllegalArgumentException e) {
+                        problem = String.valueOf(e.getMessage());
+                    }
+                    return new Move(
+                            wave,
+                            application.namespace(),
+                            application.name(),
+                            application.dependencies(),
+                            status.primary(),
+                            Optional.of(target),
+                            status.epoch(),
+                            oldest,
+                            problem,
+                            Optional.of(
+                                    new RestorePoint.Choice(
+                                            Optional.of(asOf),
+                                            Optional.empty(),
+                                            oldest,
+                                            Optional.empty(),
+                                            source,
+                                            location)));
+                });
+    }
+
+    private static RecoveryPlan inWaves(
+            RecoveryOperation.Type type,
+            List<ProtectedApplication> applications,
+            BiFunction<Integer, ProtectedApplication, Move> planner) {
         List<List<ProtectedApplication>> waves;
         try {
             waves = RecoveryOrder.waves(applications);
@@ -70,13 +159,7 @@ public record RecoveryPlan(RecoveryOperation.Type type, List<Move> moves) {
         List<Move> moves = new ArrayList<>();
         for (int i = 0; i < waves.size(); i++) {
             for (ProtectedApplication application : waves.get(i)) {
-                moves.add(
-                        move(
-                                i + 1,
-                                type,
-                                application,
-                                target.or(() -> application.defaultTarget(type, ready)),
-                                ready));
+                moves.add(planner.apply(i + 1, application));
             }
         }
         return new RecoveryPlan(type, moves);
@@ -120,7 +203,8 @@ public record RecoveryPlan(RecoveryOperation.Type type, List<Move> moves) {
                 to,
                 status.epoch(),
                 lostAfter,
-                problem);
+                problem,
+                Optional.empty());
     }
 
     private static Optional<Instant> snapshotTime(
@@ -174,8 +258,9 @@ public record RecoveryPlan(RecoveryOperation.Type type, List<Move> moves) {
                     : "none; the application stops during the handover";
         }
         Instant snapshotTime = move.lostAfter().get();
-        return "the copy is %d s old: %s"
+        return "the %s is %d s old: %s"
                 .formatted(
+                        move.backup().isPresent() ? "backup" : "copy",
                         Math.max(0, Duration.between(snapshotTime, now).toSeconds()),
                         Recovery.describeOpenLoss(snapshotTime, move.from().get()));
     }

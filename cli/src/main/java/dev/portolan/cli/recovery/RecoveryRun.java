@@ -108,6 +108,32 @@ public final class RecoveryRun {
         return outcomes.values().iterator().next();
     }
 
+    /** Runs a Backup or a Verify for each application at once. */
+    public List<Outcome> execute(
+            RecoveryOperation.Type type, List<ProtectedApplication> applications)
+            throws InterruptedException {
+        List<RecoveryOperation> running = new ArrayList<>();
+        for (ProtectedApplication application : applications) {
+            running.add(
+                    client.create(
+                            application.namespace(),
+                            new RecoveryOperation.Spec(
+                                    application.name(),
+                                    type,
+                                    Optional.empty(),
+                                    Optional.empty(),
+                                    /* acceptDataLoss= */ false,
+                                    Optional.empty(),
+                                    Optional.empty(),
+                                    Optional.empty())));
+            print(
+                    application.qualifiedName(),
+                    "created recoveryoperation/" + running.getLast().name());
+        }
+        await(running);
+        return List.copyOf(outcomes.values());
+    }
+
     private Optional<RecoveryOperation> start(
             RecoveryOperation.Type type,
             RecoveryPlan.Move move,
@@ -135,7 +161,10 @@ public final class RecoveryRun {
             // An automatic failover may have made this very move since the plan was shown.
             ProtectedApplication.Status status =
                     client.application(move.namespace(), move.application()).status();
-            Epoch expected = status.primary().equals(move.to()) ? status.epoch() : move.epoch();
+            Epoch expected =
+                    move.backup().isEmpty() && status.primary().equals(move.to())
+                            ? status.epoch()
+                            : move.epoch();
             creating = true;
             RecoveryOperation operation =
                     client.create(
@@ -148,7 +177,7 @@ public final class RecoveryRun {
                                     type == RecoveryOperation.Type.Failover,
                                     attestStopped,
                                     drill,
-                                    Optional.empty()));
+                                    move.backup()));
             print(application, "created recoveryoperation/" + operation.name());
             return Optional.of(operation);
         } catch (ClientException e) {

@@ -8,6 +8,7 @@ import dev.portolan.model.volume.CsiAddons;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RestorePoint;
+import dev.portolan.model.volume.VolumeBackup;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -59,7 +60,12 @@ public record RestorePlan(
         return new RestorePlan(
                 application,
                 new RestorePoint.Choice(
-                        choice.asOf(), choice.generation(), oldest, choice.retainedFrom()),
+                        choice.asOf(),
+                        choice.generation(),
+                        oldest,
+                        choice.retainedFrom(),
+                        choice.backupOf(),
+                        choice.location()),
                 points);
     }
 
@@ -87,11 +93,35 @@ public record RestorePlan(
                                 point.time().toString(),
                                 age(point.time(), now),
                                 point.source()
-                                        .map(source -> source.member().value())
+                                        .map(source ->
+                                                source.isBackup()
+                                                        ? "BackupLocation " + source.location()
+                                                        : source.member().value())
                                         .orElse("the primary")));
             }
         }
         return ExplainReport.table(rows);
+    }
+
+    /** Formats the backups of volume groups, with one row for each group and location. */
+    public static String summary(List<VolumeBackup.Status> backups) {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("NAMESPACE/APPLICATION/GROUP", "LOCATION", "BACKUPS", "OLDEST", "NEWEST"));
+        for (VolumeBackup.Status backup : backups) {
+            List<RestorePoint> points = backup.points();
+            if (!points.isEmpty()) {
+                rows.add(
+                        List.of(
+                                backup.group(),
+                                backup.location(),
+                                Integer.toString(points.size()),
+                                points.getLast().time().toString(),
+                                points.getFirst().time().toString()));
+            }
+        }
+        return rows.size() == 1
+                ? "no backups found; see `kubectl get backuplocations`"
+                : ExplainReport.table(rows);
     }
 
     private static String age(Instant time, Instant now) {

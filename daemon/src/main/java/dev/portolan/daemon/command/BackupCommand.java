@@ -45,6 +45,7 @@ import java.util.concurrent.Callable;
         subcommands = {
             BackupCommand.Create.class,
             BackupCommand.Verify.class,
+            DownloadCommand.class,
             RestoreCommand.class
         })
 public final class BackupCommand {

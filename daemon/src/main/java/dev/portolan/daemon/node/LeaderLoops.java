@@ -34,6 +34,7 @@ import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoreException;
 import dev.portolan.propagation.runtime.MembersRuntime;
+import dev.portolan.replication.controller.BackupLocationController;
 import dev.portolan.replication.controller.ReplicationControllers;
 import dev.portolan.scheduler.loop.SchedulingLoopDriver;
 import dev.portolan.scheduler.loop.rebalancing.RebalanceController;
@@ -71,7 +72,7 @@ final class LeaderLoops implements AutoCloseable {
             NodeTelemetry telemetry,
             SchedulingLoopDriver placement,
             RebalancePreview moves,
-            PortolanConfig.Inventory inventory,
+            PortolanConfig config,
             RelayIdentity relayIdentity) {}
 
     private record Api(
@@ -168,9 +169,9 @@ final class LeaderLoops implements AutoCloseable {
             ports.placement().start();
             var inventory =
                     new InventoryOptions(
-                            Namespace.of(ports.inventory().namespace()),
-                            ports.inventory().clusterSet(),
-                            ports.inventory().accessProvider());
+                            Namespace.of(ports.config().inventory().namespace()),
+                            ports.config().inventory().clusterSet(),
+                            ports.config().inventory().accessProvider());
             MembersRuntime members =
                     lifecycle.add(
                             "members",
@@ -189,7 +190,8 @@ final class LeaderLoops implements AutoCloseable {
             lifecycle.add(
                     "controllers",
                     ControllerRuntime.start(
-                            telemetry.controllerPorts(), controllers(members, startedApi.get())));
+                            telemetry.controllerPorts(),
+                            controllers(members, startedApi.get(), federation)));
             started.complete(null);
         } catch (RuntimeException | InterruptedException | ExecutionException e) {
             if (closed) {
@@ -205,7 +207,8 @@ final class LeaderLoops implements AutoCloseable {
         return startedApi.join().copies().denial(template, overrides, member);
     }
 
-    private List<Controller<?>> controllers(MembersRuntime members, Api api) {
+    private List<Controller<?>> controllers(
+            MembersRuntime members, Api api, FederationUid federation) {
         ResourceStore store = control.store();
         EventSink events = telemetry.events();
         InstantSource clock = environment.clock();
@@ -220,6 +223,15 @@ final class LeaderLoops implements AutoCloseable {
                         clock);
         List<Controller<?>> controllers = new ArrayList<>(members.controllers());
         controllers.addAll(ReplicationControllers.of(volumes, environment.timing().replication()));
+        controllers.add(
+                BackupLocationController.of(
+                        volumes,
+                        new BackupLocationController.ControlCluster(
+                                federation,
+                                archive ->
+                                        ControlArchive.write(
+                                                ports.config(), control.backupSource(), archive),
+                                ports.config().node().dataDir())));
         controllers.add(GlobalNameStatusController.of(clock));
         controllers.add(telemetry.controllerPorts().failures().controller(store, clock));
         controllers.add(

@@ -83,7 +83,7 @@ record NodeCore(
                         telemetry,
                         placement,
                         moves,
-                        config.inventory(),
+                        config,
                         RelayIdentity.of(authority, control.options()));
         var loops = new LeaderLoops(ports, environment, leaderTimeout(control), hasStoredState);
         lifecycle.add("loops", loops).start();

@@ -102,6 +102,10 @@ public record ResourceType(String group, String plural) implements Comparable<Re
             new ResourceType(PORTOLAN_GROUP, "protectedapplications");
     public static final ResourceType VOLUME_DRILLS =
             new ResourceType(PORTOLAN_GROUP, "volumedrills");
+    public static final ResourceType BACKUP_LOCATIONS =
+            new ResourceType(PORTOLAN_GROUP, "backuplocations");
+    public static final ResourceType VOLUME_BACKUPS =
+            new ResourceType(PORTOLAN_GROUP, "volumebackups");
     public static final ResourceType RETAINED_COPIES =
             new ResourceType(PORTOLAN_GROUP, "retainedcopies");
     public static final ResourceType RECOVERY_OPERATIONS =

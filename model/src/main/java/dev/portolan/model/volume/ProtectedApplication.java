@@ -13,6 +13,7 @@ import dev.portolan.model.workload.WorkloadRef;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -105,6 +106,10 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
      * @param divergences the unreplicated writes that former primaries have kept
      * @param restorePoints the generations that the members retain, by volume group and newest
      *     first
+     * @param primaryClusterId the identity of the cluster in which the primary last wrote
+     * @param backupLocation the BackupLocation that the policy names; otherwise empty
+     * @param lastBackup the snapshot time of the newest backup; of several groups, the oldest
+     * @param lastBackupVerification the time at which a backup was last read back without a fault
      */
     @RecordBuilder
     public record Status(
@@ -120,13 +125,20 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
             Optional<ClusterName> failbackSuspended,
             Optional<DrillResult> lastDrill,
             List<Divergence.Located> divergences,
-            Map<String, List<RestorePoint>> restorePoints)
+            Map<String, List<RestorePoint>> restorePoints,
+            String primaryClusterId,
+            String backupLocation,
+            Optional<Instant> lastBackup,
+            Optional<Instant> lastBackupVerification)
             implements ProtectedApplicationStatusBuilder.With {
         /** The reason of the conditions while the ReplicationPolicy does not exist. */
         public static final String NO_POLICY = "NoPolicy";
 
         /** The reason of a condition while only a person can tell which volumes are current. */
         public static final String STALE_VOLUMES = "StaleVolumes";
+
+        /** The condition that an application has if its policy names a bucket. */
+        public static final String BACKED_UP = "BackedUp";
 
         public static final Status EMPTY =
                 new Status(
@@ -142,7 +154,11 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                         Optional.empty(),
                         Optional.empty(),
                         List.of(),
-                        Map.of());
+                        Map.of(),
+                        "",
+                        "",
+                        Optional.empty(),
+                        Optional.empty());
 
         public Status {
             epoch = epoch == null ? Epoch.NONE : epoch;

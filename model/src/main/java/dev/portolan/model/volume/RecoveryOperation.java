@@ -38,7 +38,11 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
         /** Starts an isolated copy of the application on a replica, and moves nothing. */
         Drill,
         /** Rolls the primary's volumes back to an older generation, and loses the later writes. */
-        Restore
+        Restore,
+        /** Takes a snapshot, and writes it to the policy's bucket. */
+        Backup,
+        /** Reads the newest backup back from the bucket. */
+        Verify
     }
 
     public enum Phase {
@@ -55,7 +59,8 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
      * @param target the new primary; by default {@link ProtectedApplication#defaultTarget}
      * @param expectedEpoch a precondition on the application's {@code status.epoch}
      * @param acceptDataLoss must be true for a failover or a restore
-     * @param restore the generations to which a Restore rolls back
+     * @param restore the generations to which a Restore rolls back, or the backup from which a
+     *     Failover starts
      * @param attestStopped a member on which, as the author has verified, the application has
      *     stopped and cannot restart; replaces the proof of fencing for that member
      * @param drill the time limits of a drill
@@ -73,9 +78,13 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
             if (drill.isPresent() && type != Type.Drill) {
                 throw new IllegalArgumentException("drill applies only to a Drill");
             }
-            if (restore.isPresent() != (type == Type.Restore)) {
+            boolean isFromBackup =
+                    type == Type.Failover
+                            && restore.flatMap(RestorePoint.Choice::backupOf).isPresent();
+            if (restore.isPresent() != (type == Type.Restore || isFromBackup)) {
                 throw new IllegalArgumentException(
-                        "a Restore needs the field restore, and no other type has it");
+                        "a Restore needs the field restore, a Failover may have it with backupOf,"
+                                + " and no other type has it");
             }
             if (attestStopped.isPresent() && type != Type.Failover) {
                 throw new IllegalArgumentException("attestStopped applies only to a Failover");
@@ -219,6 +228,11 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
     /** Returns the member that should have a drill's copy now: the target, while the drill runs. */
     public Optional<ClusterName> drillMember() {
         return status.target().filter(_ -> isDrill() && status.phase() == Phase.Running);
+    }
+
+    /** Returns true for the types that only write or read a bucket. */
+    public boolean concernsBackups() {
+        return spec.type() == Type.Backup || spec.type() == Type.Verify;
     }
 
     public boolean isFailover() {

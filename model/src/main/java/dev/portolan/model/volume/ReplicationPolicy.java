@@ -30,7 +30,7 @@ public record ReplicationPolicy(String name, Spec spec) {
      * @param rpo the recovery point objective: the maximum age of the latest copy, such as {@code
      *     5m}
      * @param enforceRpo whether writers are paused before the latest copy is older than the RPO
-     * @param replicas the number of copies in addition to the primary
+     * @param replicas the number of copies in other members; 0 only with {@code backup}
      * @param spreadBy the failure domain that the primary and the copies must not share: {@code
      *     region}, {@code provider} or {@code cluster}
      * @param storageClassMap the replacement for a storage class, in the members that lack it
@@ -39,12 +39,14 @@ public record ReplicationPolicy(String name, Spec spec) {
      * @param csiAddons selects the engine for storage that mirrors its own volumes
      * @param skipOwners whether a restore leaves the owners of files to the storage, for volumes
      *     that refuse {@code chown}
+     * @param backup sends snapshots to a bucket too
+     * @param drillInterval the time between automatic drills; none if absent
      */
     @RecordBuilder
     public record Spec(
             String rpo,
             boolean enforceRpo,
-            int replicas,
+            Integer replicas,
             String spreadBy,
             Fencing fencing,
             AutoFailover autoFailover,
@@ -53,16 +55,28 @@ public record ReplicationPolicy(String name, Spec spec) {
             Optional<String> bandwidthLimit,
             SnapshotMethod snapshotMethod,
             Optional<CsiAddons> csiAddons,
-            boolean skipOwners)
+            boolean skipOwners,
+            Optional<BackupRule> backup,
+            Optional<String> drillInterval)
             implements ReplicationPolicySpecBuilder.With {
         public Spec {
             rpo = rpo.isEmpty() ? "5m" : rpo;
             DurationParser.parse(rpo);
-            replicas = replicas == 0 ? 1 : replicas;
-            if (replicas < 1) {
+            replicas = replicas == null ? 1 : replicas;
+            if (replicas < (backup.isPresent() ? 0 : 1)) {
                 throw new IllegalArgumentException(
-                        "replicas must be at least 1, but are " + replicas);
+                        "replicas must be at least 1, or 0 with backup, but are " + replicas);
             }
+            if (replicas == 0 && (enforceRpo || drillInterval.isPresent())) {
+                throw new IllegalArgumentException(
+                        "enforceRpo and drillInterval need at least one replica");
+            }
+            if (csiAddons.isPresent() && (backup.isPresent() || drillInterval.isPresent())) {
+                throw new IllegalArgumentException(
+                        "backup and drillInterval need snapshots, so they cannot be combined with"
+                                + " csiAddons");
+            }
+            drillInterval.ifPresent(text -> BackupSchedule.parseInterval("drillInterval", text));
             spreadBy = spreadBy.isEmpty() ? "region" : spreadBy;
             fencing = fencing == null ? new Fencing("30s") : fencing;
             autoFailover =
@@ -97,6 +111,8 @@ public record ReplicationPolicy(String name, Spec spec) {
         public Spec withCsiAddons(Optional<CsiAddons> newCsiAddons) {
             return with().enforceRpo(enforceRpo && newCsiAddons.isEmpty())
                     .replicas(newCsiAddons.isPresent() ? 1 : replicas)
+                    .backup(backup.filter(_ -> newCsiAddons.isEmpty()))
+                    .drillInterval(drillInterval.filter(_ -> newCsiAddons.isEmpty()))
                     .csiAddons(newCsiAddons)
                     .build();
         }

@@ -1,5 +1,7 @@
 package dev.portolan.model.volume;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
+
 import dev.portolan.model.cluster.ClusterName;
 
 import java.time.Instant;
@@ -7,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * A retained generation, to which a Restore can roll a volume group back.
@@ -27,9 +30,30 @@ public record RestorePoint(Generation generation, Instant time, Optional<Source>
      * A holder of generations that sends one to the primary for a Restore.
      *
      * @param group the group whose snapshots it holds, as {@link GroupName#toString()} formats it
-     * @param copy the name of a {@link RetainedCopy}; empty for the member's replica of that group
+     * @param copy the name of a {@link RetainedCopy}; empty for the member's replica of that group.
+     *     For a backup, its {@linkplain VolumeBackup#objectName name}.
+     * @param location the {@link BackupLocation} from which the member downloads a backup;
+     *     otherwise empty
      */
-    public record Source(ClusterName member, String group, String copy) {}
+    public record Source(ClusterName member, String group, String copy, String location) {
+        private static final Pattern LOCATION =
+                Pattern.compile("rollback: .*, location ([^\\s;]+)");
+
+        /** Creates a source in a member. */
+        public Source(ClusterName member, String group, String copy) {
+            this(member, group, copy, "");
+        }
+
+        /** Returns the location that the reason of a rollback's grant names. */
+        public static Optional<String> locationIn(String grantReason) {
+            return LOCATION.matcher(grantReason).results().map(match -> match.group(1)).findFirst();
+        }
+
+        @JsonIgnore
+        public boolean isBackup() {
+            return !location.isEmpty();
+        }
+    }
 
     public RestorePoint heldBy(Source holder) {
         return new RestorePoint(generation, time, Optional.of(holder));
@@ -73,8 +97,18 @@ public record RestorePoint(Generation generation, Instant time, Optional<Source>
             Optional<Instant> asOf,
             Optional<Generation> generation,
             Optional<Instant> notBefore,
-            Optional<String> retainedFrom) {
+            Optional<String> retainedFrom,
+            Optional<String> backupOf,
+            Optional<String> location) {
         public Choice {
+            if (backupOf.isPresent()
+                    && (retainedFrom.isPresent() || !backupOf.get().matches("[^/]+/[^/]+"))) {
+                throw new IllegalArgumentException(
+                        "backupOf must be NAMESPACE/APPLICATION, and excludes retainedFrom");
+            }
+            if (location.isPresent() && backupOf.isEmpty()) {
+                throw new IllegalArgumentException("location needs backupOf");
+            }
             if (asOf.isPresent() == generation.isPresent()) {
                 throw new IllegalArgumentException("a restore needs either asOf or generation");
             }
@@ -98,7 +132,9 @@ public record RestorePoint(Generation generation, Instant time, Optional<Source>
                 if (point.isEmpty()) {
                     throw new IllegalArgumentException(
                             "group %s retains no %s".formatted(group, describe())
-                                    + "; `portolan dr restore --list` shows the restore points");
+                                    + "; `portolan dr "
+                                    + (backupOf.isPresent() ? "backups" : "restore --list")
+                                    + "` shows the restore points");
                 }
                 chosen.put(group, point.get());
             });

@@ -66,6 +66,7 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
      * @param rollback the member's part in a Restore that is running
      * @param trial a token that asks for a trial restore before a planned move or a Restore;
      *     otherwise empty
+     * @param backup the granted primary's work with buckets
      */
     @RecordBuilder
     public record Spec(
@@ -85,7 +86,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
             List<Epoch> discardDivergences,
             MoverSettings mover,
             Optional<Rollback> rollback,
-            String trial)
+            String trial,
+            Optional<BackupTask> backup)
             implements VolumeGroupSpecBuilder.With {
         public Spec {
             claims = List.copyOf(claims);
@@ -116,7 +118,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
                     List.of(),
                     MoverSettings.DEFAULT,
                     Optional.empty(),
-                    "");
+                    "",
+                    Optional.empty());
         }
     }
 

@@ -53,7 +53,8 @@ public record VolumeGroupStatus(
         List<Divergence> divergences,
         RestorePoint.Report retained,
         Optional<Obstacle> obstacle,
-        TrialResult trial)
+        TrialResult trial,
+        BackupStatus backup)
         implements VolumeGroupStatusBuilder.With {
     public static final VolumeGroupStatus EMPTY =
             new VolumeGroupStatus(
@@ -75,7 +76,8 @@ public record VolumeGroupStatus(
                     List.of(),
                     RestorePoint.Report.NONE,
                     Optional.empty(),
-                    TrialResult.NONE);
+                    TrialResult.NONE,
+                    BackupStatus.NONE);
 
     public VolumeGroupStatus {
         epochSeen = epochSeen == null ? Epoch.NONE : epochSeen;
@@ -85,6 +87,7 @@ public record VolumeGroupStatus(
         sent = List.copyOf(sent);
         divergences = List.copyOf(divergences);
         retained = retained == null ? RestorePoint.Report.NONE : retained;
+        backup = backup == null ? BackupStatus.NONE : backup;
         trial = trial == null ? TrialResult.NONE : trial;
         generationEpoch = generationEpoch == null ? Epoch.NONE : generationEpoch;
         lease = lease == null ? LeaseStatus.NONE : lease;

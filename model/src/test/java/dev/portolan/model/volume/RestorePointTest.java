@@ -39,6 +39,8 @@ class RestorePointTest {
                         Optional.empty(),
                         Optional.of(new Generation(2)),
                         Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
                         Optional.empty());
 
         assertThatThrownBy(() -> choice.resolve(groups)).hasMessageContaining("choose a time");
@@ -61,6 +63,8 @@ class RestorePointTest {
                 Optional.of(Instant.ofEpochSecond(second)),
                 Optional.empty(),
                 Optional.of(Instant.ofEpochSecond(notBefore)),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 

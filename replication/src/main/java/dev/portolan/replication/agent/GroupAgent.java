@@ -54,6 +54,7 @@ final class GroupAgent {
     private final StorageSnapshotter storageSnapshotter;
     private final TrialRunner trials;
     private final GenerationReplicator replicator;
+    private final GroupBackups backups;
     private final VolumeLeaseRenewer leaseRenewer;
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -91,9 +92,18 @@ final class GroupAgent {
                 new StorageSnapshotter(
                         environment, pods, snapshotter, store, lock, this::isServingIn);
         replicator = new GenerationReplicator(environment, store, gate::recordReplicated);
+        backups = new GroupBackups(environment, directory, store, this::holdsLeaseIn);
         var parts =
                 new GroupParts(
-                        directory, gate, ledger, volumes, pods, generations, imported, replicator);
+                        directory,
+                        gate,
+                        ledger,
+                        volumes,
+                        pods,
+                        generations,
+                        imported,
+                        replicator,
+                        backups);
         trials = new TrialRunner(environment, group, directory);
         nativeEngine =
                 new NativeEngine(environment, parts, snapshotter, storageSnapshotter, trials);
@@ -300,6 +310,13 @@ final class GroupAgent {
         }
     }
 
+    private boolean holdsLeaseIn(Epoch epoch) {
+        EpochLedger current = ledger.get();
+        return current.isWriter()
+                && current.epochSeen().equals(epoch)
+                && gate.remainingLease().isPositive();
+    }
+
     /** Returns true if this member is the writer, and has no valid lease. */
     boolean lacksLease() {
         return ledger.get().isWriter() && !gate.remainingLease().isPositive();
@@ -312,6 +329,7 @@ final class GroupAgent {
         lock.lock();
         try {
             closed = true;
+            backups.close();
             imported.close();
         } finally {
             lock.unlock();
@@ -356,6 +374,7 @@ final class GroupAgent {
                 engine.divergences(),
                 engine.retained(desired.flatMap(volumeGroup -> volumeGroup.spec().rollback())),
                 obstacle,
-                trial);
+                trial,
+                backups.report());
     }
 }

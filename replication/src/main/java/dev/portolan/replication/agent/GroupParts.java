@@ -15,4 +15,5 @@ record GroupParts(
         GroupPods pods,
         LocalGenerations generations,
         ImportedGeneration imported,
-        GenerationReplicator replicator) {}
+        GenerationReplicator replicator,
+        GroupBackups backups) {}

@@ -19,9 +19,9 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The generation that a primary receives for a Restore, from a replica or from a retained copy. It
- * has a store of its own, because it may belong to another group, whose numbers mean nothing here.
- * Thread-safe.
+ * The generation that a primary receives for a Restore, from a replica, a retained copy or a
+ * bucket. It has a store of its own, because it may belong to another group, whose numbers mean
+ * nothing here. Thread-safe.
  */
 final class ImportedGeneration {
     private static final String PREFIX = "import-";
@@ -75,7 +75,8 @@ final class ImportedGeneration {
                                 && wanted.generation().equals(hello.generation().number()))
                 .flatMap(Rollback::source)
                 .filter(source ->
-                        source.member().equals(hello.sender())
+                        !source.isBackup()
+                                && source.member().equals(hello.sender())
                                 && source.group().equals(hello.group().toString()))
                 .flatMap(_ -> follow(rollback))
                 .filter(store -> store.newest().isEmpty())

@@ -1,7 +1,9 @@
 package dev.portolan.replication.agent;
 
 import dev.portolan.model.quantity.Bytes;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.RetainedCopy;
 import dev.portolan.model.volume.VolumeGroup;
@@ -69,6 +71,9 @@ public interface MemberVolumeApi {
 
     /** Deletes a RetainedCopy if it exists. */
     void deleteRetainedCopy(String name);
+
+    /** Reads an object of the core group from the API server; empty if it does not exist. */
+    Optional<Document> get(ResourceKey key);
 
     /** Returns the objects through which the member's storage mirrors volumes. */
     StorageApi storage();

@@ -48,6 +48,8 @@ final class NativeEngine implements ReplicationEngine {
     private final TrialRunner trials;
     private final DivergenceDirectories divergences;
     private final BackgroundTransfer toPrimary;
+    private final GroupBackups backups;
+    private final ImportedGeneration imported;
     private final FailureStreak failures = new FailureStreak();
     private Optional<MountWait> mountWait = Optional.empty();
 
@@ -67,6 +69,8 @@ final class NativeEngine implements ReplicationEngine {
         generations = parts.generations();
         pods = parts.pods();
         replicator = parts.replicator();
+        backups = parts.backups();
+        imported = parts.imported();
         this.snapshotter = snapshotter;
         this.storageSnapshotter = storageSnapshotter;
         handover = new VolumeHandover(ports, generations);
@@ -79,9 +83,19 @@ final class NativeEngine implements ReplicationEngine {
         // This comes first, because the action may be failing for lack of disk space.
         divergences.update(volumeGroup.spec().discardDivergences());
         followTrials(volumeGroup.spec());
+        if (backups.follow(volumeGroup)) {
+            snapshotter.resetInterval();
+        }
+        Optional<String> downloading =
+                backups.fetch(
+                        volumeGroup
+                                .spec()
+                                .rollback()
+                                .filter(wanted -> wanted.stage() == Rollback.Stage.Prepare),
+                        imported);
         String message = runOnceMounted(volumeGroup);
         rollback.prepare(volumeGroup.spec());
-        return message;
+        return downloading.orElse(message);
     }
 
     private void followTrials(VolumeGroup.Spec spec) {
@@ -117,7 +131,17 @@ final class NativeEngine implements ReplicationEngine {
     private String runOnceMounted(VolumeGroup volumeGroup) {
         if (rollback.isDue(volumeGroup.spec())) {
             snapshotter.resetInterval();
-            Optional<String> waiting = awaitMounts(volumeGroup);
+            // The mounts come first, because they decide which node needs the download.
+            boolean isFromBackup =
+                    volumeGroup
+                            .spec()
+                            .rollback()
+                            .flatMap(Rollback::source)
+                            .filter(RestorePoint.Source::isBackup)
+                            .isPresent();
+            Optional<String> waiting =
+                    (isFromBackup ? awaitForPromotion(volumeGroup) : awaitMounts(volumeGroup))
+                            .or(() -> backups.fetch(volumeGroup.spec().rollback(), imported));
             if (waiting.isEmpty()) {
                 failures.attempt(
                         ledger.get().epochSeen(),

@@ -13,6 +13,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
+import dev.portolan.model.volume.BackupCredentials;
 import dev.portolan.model.volume.EpochStore;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
@@ -212,6 +213,12 @@ final class ProtectionFinalizer {
     private void deleteVolumeGroups(GroupView group, Term term) {
         ResourceKey key = ApplicationViewReader.volumeGroupKey(group.name());
         Optional<ClusterName> primary = group.grant().or(group::released).map(Grant::primary);
+        primary.filter(member ->
+                        group.volumeGroupOn(member)
+                                .flatMap(found -> found.spec().backup())
+                                .isPresent())
+                .ifPresent(member ->
+                        members.delete(member, BackupCredentials.secretKey(group.name()), term));
         for (ClusterName member : group.volumeGroups().keySet()) {
             try {
                 if (!primary.equals(Optional.of(member))) {

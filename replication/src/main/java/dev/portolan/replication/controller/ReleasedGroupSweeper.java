@@ -11,6 +11,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.model.volume.BackupCredentials;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
@@ -82,6 +83,9 @@ final class ReleasedGroupSweeper implements Reconciler<ResourceKey> {
                 members.list(member, ResourceType.VOLUME_GROUPS, Namespace.NONE, Map.of())) {
             if (isReleased(object)) {
                 GroupName group = GroupName.parse(object.text("spec", "group"));
+                if (object.has("spec", "backup")) {
+                    members.delete(member, BackupCredentials.secretKey(group), term);
+                }
                 members.delete(member, ApplicationViewReader.volumeGroupKey(group), term);
                 LOG.info("event=volume-group-swept member={} group={}", member, group);
             }

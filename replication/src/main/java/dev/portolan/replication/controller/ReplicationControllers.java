@@ -103,6 +103,10 @@ public final class ReplicationControllers {
                         .withBatchDelay(step)
                         .withMaxBackoff(step),
                 Controller.of(
+                        "drill-schedule",
+                        Controller.Concurrency.PER_NAMESPACE,
+                        _ -> new DrillScheduler(ports)),
+                Controller.of(
                                 "drill-sweep",
                                 PER_KEY,
                                 term -> new DrillSweeper(ports, options, term))

@@ -12,6 +12,7 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
+import dev.portolan.model.volume.BackupCredentials;
 import dev.portolan.model.volume.EpochStore;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.lease.VolumeLease;
@@ -50,6 +51,10 @@ final class ReplicationEffectRunner {
                                 updateStatus(application, update);
                         case ReplicationEffect.ApplySpec apply -> {
                             applySpec(apply, term);
+                            yield true;
+                        }
+                        case ReplicationEffect.WriteCredentials write -> {
+                            writeCredentials(write, term);
                             yield true;
                         }
                         case RecordEvent event -> {
@@ -139,6 +144,31 @@ final class ReplicationEffectRunner {
                     "event=spec-apply-failed group={} member={} reason=\"{}\"",
                     apply.group(),
                     apply.member(),
+                    e.getMessage());
+        }
+    }
+
+    private void writeCredentials(ReplicationEffect.WriteCredentials write, Term term) {
+        try {
+            write.credentials()
+                    .ifPresentOrElse(
+                            credentials ->
+                                    ports.members()
+                                            .apply(
+                                                    write.member(),
+                                                    credentials.toSecret(write.group()),
+                                                    term),
+                            () ->
+                                    ports.members()
+                                            .delete(
+                                                    write.member(),
+                                                    BackupCredentials.secretKey(write.group()),
+                                                    term));
+        } catch (MemberException e) {
+            LOG.warn(
+                    "event=backup-credentials-failed group={} member={} reason=\"{}\"",
+                    write.group(),
+                    write.member(),
                     e.getMessage());
         }
     }

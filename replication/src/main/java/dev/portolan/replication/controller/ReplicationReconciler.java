@@ -4,9 +4,11 @@ import dev.portolan.model.control.Term;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication.Status;
 import dev.portolan.replication.ReplicationOptions;
+import dev.portolan.replication.operation.BackupOperations;
 import dev.portolan.replication.operation.OperationDecider;
 import dev.portolan.replication.operation.OperationUpdate;
 import dev.portolan.replication.operation.RecoveryRecorder;
+import dev.portolan.replication.recovery.BackupTasks;
 import dev.portolan.replication.recovery.GroupDecision;
 import dev.portolan.replication.recovery.GroupDecision.WaitTimers;
 import dev.portolan.replication.recovery.ProtectionPhase;
@@ -26,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Reconciles the volume replication and failover of one ProtectedApplication, as a pure function
@@ -84,7 +87,13 @@ public final class ReplicationReconciler {
                             ? List.of()
                             : List.of(new ReplicationEffect.UpdateStatus(status)),
                     OperationDecider.failAll(
-                            view.operations(), Status.NO_POLICY, status.reason(), now.wall()));
+                            Stream.concat(
+                                            view.operations().stream(),
+                                            view.backups().operations().stream())
+                                    .toList(),
+                            Status.NO_POLICY,
+                            status.reason(),
+                            now.wall()));
         }
         var context =
                 new RecoveryContext(
@@ -97,6 +106,7 @@ public final class ReplicationReconciler {
             GroupDecision decision = decider.decide(context, group, timers);
             timersByGroup.put(group.name(), decision.timers());
             effects.addAll(decision.effects());
+            effects.addAll(BackupTasks.credentialChanges(context, group));
             decisions.add(decision);
         }
         if (decisions.isEmpty()) {
@@ -128,7 +138,10 @@ public final class ReplicationReconciler {
         return new Result(
                 new State(timersByGroup, lastStatusUpdate),
                 effects,
-                operations.decide(context, change.after(), decisions));
+                Stream.concat(
+                                operations.decide(context, change.after(), decisions).stream(),
+                                BackupOperations.decide(context).stream())
+                        .toList());
     }
 
     /**
@@ -140,6 +153,7 @@ public final class ReplicationReconciler {
         return before.phase().equals(ProtectionPhase.Protected.name())
                 && !ProtectionStatusBuilder.missesRpo(before)
                 && view.operations().isEmpty()
+                && view.backups().operations().isEmpty()
                 && view.groups().stream().noneMatch(ReplicationReconciler::lagsBehindReplica)
                 && result.effects().stream()
                         .allMatch(effect ->

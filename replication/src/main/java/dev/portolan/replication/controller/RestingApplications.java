@@ -22,6 +22,7 @@ final class RestingApplications {
                     ResourceType.PROTECTED_APPLICATIONS,
                     ResourceType.RECOVERY_OPERATIONS,
                     ResourceType.REPLICATION_POLICIES,
+                    ResourceType.BACKUP_LOCATIONS,
                     ResourceType.MEMBER_CLUSTERS,
                     ResourceType.PLACEMENTS,
                     ResourceType.VOLUME_CLAIMS);
@@ -64,9 +65,10 @@ final class RestingApplications {
         return !candidates.isEmpty() && matters(event) ? List.copyOf(candidates) : List.of();
     }
 
-    /** Of all statuses, only a member's readiness is urgent. */
+    /** Of all statuses, only the readiness of a member or a bucket is urgent. */
     private static boolean matters(WatchEvent event) {
-        return event.changes(object -> List.of(object.at("spec"), object.at("metadata")))
+        return event.changes(object ->
+                List.of(object.at("spec"), object.at("metadata"), object.at("status", "accepted")))
                 || (event.object().key().type().equals(ResourceType.MEMBER_CLUSTERS)
                         && event.changes(member -> MemberCluster.read(member).isReady()));
     }

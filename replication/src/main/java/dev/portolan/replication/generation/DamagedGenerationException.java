@@ -4,7 +4,7 @@ import java.io.IOException;
 
 /** Corruption of a generation. Any other {@link IOException} says nothing about its content. */
 public final class DamagedGenerationException extends IOException {
-    DamagedGenerationException(String message) {
+    public DamagedGenerationException(String message) {
         super(message);
     }
 

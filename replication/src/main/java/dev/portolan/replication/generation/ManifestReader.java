@@ -128,7 +128,7 @@ public final class ManifestReader implements AutoCloseable {
                 for (int index = 0; index < count; index++) {
                     int old = before.indexOf(pages.pageNumber(index));
                     if (old < 0 || !before.digest(old).equals(pages.digest(index))) {
-                        visitor.visit(entry, index, (int) entry.pageCount - pages.count() + index);
+                        visitor.visit(entry, index, (int) entry.pagesBefore() + index);
                     }
                 }
             }
@@ -142,7 +142,7 @@ public final class ManifestReader implements AutoCloseable {
      *
      * @throws DamagedGenerationException if it is missing, corrupt or of another version
      */
-    static GenerationManifest summarize(Path file) throws IOException {
+    public static GenerationManifest summarize(Path file) throws IOException {
         byte[] checksum = verifyChecksum(file);
         try (ManifestReader reader = open(file)) {
             while (reader.next()) {
@@ -310,7 +310,7 @@ public final class ManifestReader implements AutoCloseable {
     }
 
     /** Moves forward to {@code path} or beyond, and returns its pages, if it has any. */
-    PageDigests pagesAt(EntryPath path) throws IOException {
+    public PageDigests pagesAt(EntryPath path) throws IOException {
         return advanceTo(path) ? pages() : PageDigests.EMPTY;
     }
 
@@ -321,6 +321,14 @@ public final class ManifestReader implements AutoCloseable {
     /** Returns the number of entries before the current one. */
     int ordinal() {
         return ordinal;
+    }
+
+    /**
+     * Returns the number of listed pages before the current entry. Only for a reader without
+     * checkpoints.
+     */
+    public long pagesBefore() {
+        return pageCount - pages().count();
     }
 
     public EntryPath path() {

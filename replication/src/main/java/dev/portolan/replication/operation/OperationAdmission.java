@@ -41,7 +41,7 @@ final class OperationAdmission {
         if (rejection.isPresent()) {
             return rejection.get().toStatus(now);
         }
-        if (spec.restore().isPresent()) {
+        if (spec.type() == RecoveryOperation.Type.Restore) {
             return RestoreProgress.start(context, spec, decisions);
         }
         Optional<ClusterName> target =
@@ -54,7 +54,12 @@ final class OperationAdmission {
         return checkTarget(context, spec, target.get(), decisions)
                 .map(found -> found.toStatus(now))
                 .orElseGet(() ->
-                        RecoveryOperation.Status.started(target.get(), view.grantedEpochs(), now));
+                        spec.restore()
+                                .map(choice ->
+                                        RestoreProgress.choose(view, choice, target.get(), now))
+                                .orElseGet(() ->
+                                        RecoveryOperation.Status.started(
+                                                target.get(), view.grantedEpochs(), now)));
     }
 
     private static Optional<Rejection> checkApplication(
@@ -97,13 +102,21 @@ final class OperationAdmission {
                                     ? " is not ready"
                                     : " is not a member cluster"));
         }
-        if (spec.attestStopped().equals(Optional.of(target))) {
+        if (spec.attestStopped().equals(Optional.of(target)) && !view.replacesPrimary(target)) {
             return reject(
                     "InvalidTarget", target + " cannot be both the target and attested as stopped");
         }
         Optional<String> veto = view.vetoOfMoveTo(target);
         if (veto.isPresent()) {
             return reject("InvalidTarget", veto.get());
+        }
+        if (spec.restore().isPresent()) {
+            // A backup needs no copy on the target, and cannot be moved on from there before it has
+            // started.
+            return Optional.of(target + " has no volume agent; join it with --volumes")
+                    .filter(_ -> view.lacksVolumeApi(target))
+                    .or(() -> view.reasonNotToRunOn(target))
+                    .map(problem -> new Rejection("InvalidTarget", problem));
         }
         for (GroupView group : view.groups()) {
             Grant grant = group.grant().orElseThrow();

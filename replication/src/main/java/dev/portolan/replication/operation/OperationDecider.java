@@ -118,6 +118,7 @@ public final class OperationDecider {
         return pending.isFailover()
                 && (!running.isFailover()
                         || pending.spec().attestStopped().isPresent()
+                        || running.spec().restore().isPresent()
                         || running.status().target().flatMap(view::reasonNotToRunOn).isPresent());
     }
 
@@ -163,6 +164,12 @@ public final class OperationDecider {
         if (!operation.isFailover()) {
             return followPlannedMove(view, status, application, now);
         }
+        return awaitGrant(status, application, now);
+    }
+
+    /** Returns the status of a failover that has no grant yet. */
+    static RecoveryOperation.Status awaitGrant(
+            RecoveryOperation.Status status, ProtectedApplication.Status application, Instant now) {
         boolean overdue =
                 status.startTime().orElseThrow().plus(FAILOVER_START_TIMEOUT).isBefore(now);
         String reason =

@@ -1,6 +1,8 @@
 package dev.portolan.replication.operation;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.volume.BackupProblem;
+import dev.portolan.model.volume.BackupStatus;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.Obstacle;
@@ -9,6 +11,7 @@ import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.recovery.BackupTasks;
 import dev.portolan.replication.recovery.GroupDecision;
 import dev.portolan.replication.recovery.ProtectionPhase;
 import dev.portolan.replication.recovery.RecoveryContext;
@@ -16,10 +19,13 @@ import dev.portolan.replication.recovery.RollbackDecider;
 import dev.portolan.replication.recovery.TrialRequest;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
+import dev.portolan.replication.view.BackupView;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Starts and follows a RecoveryOperation of type Restore. {@link RollbackDecider} decides its
@@ -73,17 +79,38 @@ final class RestoreProgress {
                     "a restore stays on the primary " + primary.get() + "; remove spec.target",
                     now);
         }
+        return choose(view, spec.restore().orElseThrow(), primary.get(), now);
+    }
+
+    /** Returns the first status of an operation that restores the chosen points on a member. */
+    static RecoveryOperation.Status choose(
+            ApplicationView view, RestorePoint.Choice choice, ClusterName target, Instant now) {
+        Map<String, RestorePoint> points;
         try {
-            return RecoveryOperation.Status.restoring(
-                    primary.get(),
-                    view.grantedEpochs(),
-                    spec.restore()
-                            .orElseThrow()
-                            .resolve(view.restorePoints(spec.restore().orElseThrow())),
-                    now);
+            points = choice.resolve(view.restorePoints(choice, target));
         } catch (IllegalArgumentException e) {
-            return pending.failed("NoRestorePoint", String.valueOf(e.getMessage()), now);
+            return RecoveryOperation.Status.PENDING.failed(
+                    "NoRestorePoint", String.valueOf(e.getMessage()), now);
         }
+        return unusableLocation(view, points)
+                .map(problem ->
+                        RecoveryOperation.Status.PENDING.failed(
+                                problem.reason().name(), problem.message(), now))
+                .orElseGet(() ->
+                        RecoveryOperation.Status.restoring(
+                                target, view.grantedEpochs(), points, now));
+    }
+
+    private static Optional<BackupProblem> unusableLocation(
+            ApplicationView view, Map<String, RestorePoint> points) {
+        return points.values().stream()
+                .flatMap(point -> point.source().stream())
+                .flatMap(source ->
+                        view.backups().locations().get(source.location())
+                                        instanceof BackupView.Unusable(BackupProblem problem)
+                                ? Stream.of(problem)
+                                : Stream.empty())
+                .findFirst();
     }
 
     static RecoveryOperation.Status follow(
@@ -99,6 +126,24 @@ final class RestoreProgress {
                     "the restore was interrupted, and may be undone; check the data before you run"
                             + " it again: "
                             + GroupDecision.grantReasons(decisions),
+                    now);
+        }
+        if (view.grants()
+                .anyMatch(grant ->
+                        RollbackDecider.pendingPoint(view, grant, RecoveryOperation.Type.Failover)
+                                .isPresent())) {
+            return OperationDecider.awaitGrant(status, application, now);
+        }
+        Optional<BackupProblem> damage =
+                view.groups().stream()
+                        .flatMap(group -> damageOf(group, status).stream())
+                        .findFirst();
+        if (damage.isPresent()) {
+            return status.failed(
+                    damage.get().reason().name(),
+                    damage.get().message()
+                            + "; the volumes of its group were not restored; choose an earlier"
+                            + " backup",
                     now);
         }
         List<GroupView> pending =
@@ -126,7 +171,8 @@ final class RestoreProgress {
                                     now))
                     .orElseGet(() -> status.running("Restoring", application.reason(), now));
         }
-        if (view.groups().stream().allMatch(RestoreProgress::isReplicated)) {
+        if (context.policy().replicas() == 0
+                || view.groups().stream().allMatch(RestoreProgress::isReplicated)) {
             return status.succeeded(recovery.get().describe(), recovery, now);
         }
         Instant writable =
@@ -155,6 +201,13 @@ final class RestoreProgress {
         if (!view.isReady(primary)) {
             return status.failed(
                     "PrimaryNotReady", OperationAdmission.primaryNotReady(primary), now);
+        }
+        Optional<BackupProblem> unusable = unusableLocation(view, status.restorePoints());
+        if (unusable.isPresent()) {
+            return status.failed(
+                    unusable.get().reason().name(),
+                    unusable.get().message() + "; nothing was restored",
+                    now);
         }
         String problem = "";
         for (GroupView group : pending) {
@@ -193,6 +246,23 @@ final class RestoreProgress {
                         now);
     }
 
+    /**
+     * Returns the primary's report that the chosen backup is damaged. It keeps trying after any
+     * other failure.
+     */
+    private static Optional<BackupProblem> damageOf(
+            GroupView group, RecoveryOperation.Status status) {
+        Optional<String> name =
+                Optional.ofNullable(status.restorePoints().get(group.name().group()))
+                        .flatMap(RestorePoint::source)
+                        .map(RestorePoint.Source::copy);
+        return BackupTasks.reportOf(group)
+                .download()
+                .filter(answer -> name.equals(Optional.of(answer.token())))
+                .flatMap(BackupStatus.Answer::problem)
+                .filter(problem -> problem.reason() == BackupProblem.Reason.BackupDamaged);
+    }
+
     /** Returns true if the primary has the point, or its source still offers it. */
     private static boolean isAvailable(ApplicationView view, GroupView group, RestorePoint point) {
         return group.primaryStatus().orElseThrow().retained().points().contains(point)
@@ -208,6 +278,9 @@ final class RestoreProgress {
             GroupView group,
             RestorePoint.Source source,
             Generation generation) {
+        if (source.isBackup()) {
+            return true; // The download tells.
+        }
         VolumeGroup replica = group.volumeGroups().get(source.member());
         return source.copy().isEmpty()
                 ? (replica == null || replica.status().retained().holds(generation))

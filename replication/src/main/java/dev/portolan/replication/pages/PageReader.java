@@ -46,19 +46,21 @@ public final class PageReader implements AutoCloseable {
 
     /** Returns true if the page is stored and still matches its digest. */
     public boolean verify(PageDigest digest, int length) throws IOException {
-        if (digest.isZeros()) {
-            return true;
-        }
+        return digest.isZeros() || readVerified(digest, length).isPresent();
+    }
+
+    /** Returns a stored page if it still matches its digest. */
+    public Optional<ByteBuffer> readVerified(PageDigest digest, int length) throws IOException {
         for (int attempt = 0; attempt < 2; attempt++) {
             Location location = store.locate(digest);
             if (location == null || location.length() != length) {
-                return false;
+                return Optional.empty();
             }
             if (readVerified(location).isPresent()) {
-                return true;
+                return Optional.of(page);
             }
         }
-        return false;
+        return Optional.empty();
     }
 
     Optional<ByteBuffer> readVerified(Location location) throws IOException {

@@ -7,6 +7,7 @@ import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RestorePoint;
+import dev.portolan.model.volume.Rollback;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
@@ -39,6 +40,13 @@ public final class FallbackDecider {
                 group.grant()
                         .flatMap(grant -> group.confirmedOn(grant.primary()))
                         .filter(primary -> primary.spec().role() == VolumeGroup.Role.Primary)
+                        // A backup has yet to be downloaded, and the primary reports what fails.
+                        .filter(primary ->
+                                primary.spec()
+                                        .rollback()
+                                        .flatMap(Rollback::source)
+                                        .filter(RestorePoint.Source::isBackup)
+                                        .isEmpty())
                         .map(VolumeGroup::status);
         return reported.flatMap(status -> damage(group.grant().orElseThrow(), status));
     }

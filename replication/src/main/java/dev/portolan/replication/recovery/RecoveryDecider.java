@@ -66,9 +66,12 @@ public final class RecoveryDecider {
                         .markPrimaryLost(PrimaryHealth.isLost(observed), now);
         GroupState state = observed.withTimers(timers);
         // After a restore from a backup, members may know a higher epoch than the log.
-        Optional<GroupDecision> resync = EpochResync.decideIfBehind(state);
-        if (resync.isPresent()) {
-            return resync.get();
+        Optional<GroupDecision> special =
+                EpochResync.decideIfBehind(state)
+                        .or(() -> BackupFailoverDecider.decideIfRequested(state))
+                        .or(() -> BackupFailoverDecider.holdIfPrimaryReplaced(state));
+        if (special.isPresent()) {
+            return special.get();
         }
         Epoch leaseEpoch =
                 observed.group()

@@ -3,6 +3,7 @@ package dev.portolan.replication.recovery;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.resource.Revision;
+import dev.portolan.model.volume.BackupCredentials;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
@@ -40,6 +41,15 @@ public sealed interface ReplicationEffect {
 
     /** Applies a VolumeGroup spec to a member cluster. A failure does not stop later effects. */
     record ApplySpec(ClusterName member, GroupName group, VolumeGroup.Spec spec)
+            implements ReplicationEffect {}
+
+    /**
+     * Writes the Secret with a primary's access to buckets. A failure does not stop later effects.
+     *
+     * @param credentials empty to delete it
+     */
+    record WriteCredentials(
+            ClusterName member, GroupName group, Optional<BackupCredentials> credentials)
             implements ReplicationEffect {}
 
     /** Writes the application's status. */

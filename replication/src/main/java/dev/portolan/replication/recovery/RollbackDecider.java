@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.Rollback;
@@ -55,8 +56,15 @@ public final class RollbackDecider {
      * Returns the point that the running Restore has chosen for a group, until it has its grant.
      */
     public static Optional<RestorePoint> pendingPoint(ApplicationView view, Grant grant) {
+        return pendingPoint(view, grant, RecoveryOperation.Type.Restore);
+    }
+
+    /** Returns the same for a running operation of a type. */
+    public static Optional<RestorePoint> pendingPoint(
+            ApplicationView view, Grant grant, RecoveryOperation.Type type) {
         String group = grant.group().group();
         return view.runningOperation()
+                .filter(operation -> operation.spec().type() == type)
                 .map(RecoveryOperation::status)
                 .filter(status ->
                         grant.epoch().equals(status.startEpochs().get(group))
@@ -89,7 +97,9 @@ public final class RollbackDecider {
                 .map(point ->
                         new Rollback(Rollback.Stage.Prepare, point.generation(), point.source()))
                 .or(() ->
-                        granted.filter(_ -> !status.host().writer().equals(grant.epoch()))
+                        granted.filter(point ->
+                                        !status.host().writer().equals(grant.epoch())
+                                                && !wasDownloaded(view, grant, point))
                                 .map(point ->
                                         new Rollback(
                                                 Rollback.Stage.Apply,
@@ -234,6 +244,17 @@ public final class RollbackDecider {
 
     private static Optional<RestorePoint> pendingPoint(GroupState state) {
         return pendingPoint(state.view(), state.grant());
+    }
+
+    /**
+     * Returns true if a restore from a backup has completed. A new node could fetch it again, and
+     * overwrite all later writes.
+     */
+    private static boolean wasDownloaded(ApplicationView view, Grant grant, RestorePoint point) {
+        ProtectedApplication.Status status = view.application().status();
+        return point.source().filter(RestorePoint.Source::isBackup).isPresent()
+                && status.recovery().isEmpty()
+                && status.epoch().compareTo(grant.epoch()) >= 0;
     }
 
     private static Stream<GroupState> pendingGroups(GroupState state) {

@@ -1,5 +1,7 @@
 package dev.portolan.replication.recovery;
 
+import com.google.common.base.Strings;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.RestorePoint;
@@ -19,7 +21,8 @@ public final class RollbackGrant {
     private static final Pattern REASON =
             Pattern.compile(
                     "(?:restore: )?rollback: to generation (\\d+) of (\\S+)(?: from (\\S+), group"
-                            + " (\\S+?)(?:, copy (\\S+))?)?(?:; all groups stopped by (\\S+))?");
+                            + " (\\S+?)(?:, copy (\\S+?))?(?:, location (\\S+?))?)?(?:; all groups"
+                            + " stopped by (\\S+))?");
 
     private RollbackGrant() {}
 
@@ -48,7 +51,7 @@ public final class RollbackGrant {
     static Optional<Instant> stopTimeOf(String reason) {
         return Optional.of(REASON.matcher(reason))
                 .filter(Matcher::matches)
-                .map(matcher -> matcher.group(6))
+                .map(matcher -> matcher.group(7))
                 .map(Instant::parse);
     }
 
@@ -57,7 +60,8 @@ public final class RollbackGrant {
                 + source.member()
                 + ", group "
                 + source.group()
-                + (source.copy().isEmpty() ? "" : ", copy " + source.copy());
+                + (source.copy().isEmpty() ? "" : ", copy " + source.copy())
+                + (source.isBackup() ? ", location " + source.location() : "");
     }
 
     /**
@@ -73,7 +77,12 @@ public final class RollbackGrant {
         Optional<RestorePoint.Source> source =
                 Optional.ofNullable(matcher.group(3))
                         .map(ClusterName::new)
-                        .map(member -> new RestorePoint.Source(member, matcher.group(4), copy));
+                        .map(member ->
+                                new RestorePoint.Source(
+                                        member,
+                                        matcher.group(4),
+                                        copy,
+                                        Strings.nullToEmpty(matcher.group(6))));
         return Optional.of(new RestorePoint(generation, Instant.parse(matcher.group(2)), source));
     }
 }

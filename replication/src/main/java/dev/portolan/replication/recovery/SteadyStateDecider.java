@@ -2,6 +2,7 @@ package dev.portolan.replication.recovery;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.MessageText;
+import dev.portolan.model.volume.BackupProblem;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Obstacle;
 import dev.portolan.model.volume.VolumeGroup;
@@ -88,6 +89,18 @@ final class SteadyStateDecider {
         Optional<String> problem = FailoverReadiness.problemOfPrimary(state);
         if (problem.isPresent()) {
             return state.writable(ProtectionPhase.Degraded, problem.get());
+        }
+        if (state.context().policy().replicas() == 0) {
+            // The bucket is the only other copy.
+            Optional<BackupProblem> failure = BackupTasks.problemOf(state.context(), state.group());
+            if (failure.isPresent()) {
+                return state.writable(ProtectionPhase.Degraded, failure.get().message());
+            }
+            if (BackupTasks.reportOf(state.group()).last().isEmpty()) {
+                return state.writable(
+                        ProtectionPhase.Protecting,
+                        "waiting for a complete backup" + agentMessages(state));
+            }
         }
         List<ClusterName> replicas = specs.selection().replicas();
         List<ClusterName> usable = replicas.stream().filter(state::hasUsableGeneration).toList();

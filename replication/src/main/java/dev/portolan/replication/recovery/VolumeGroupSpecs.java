@@ -168,7 +168,8 @@ final class VolumeGroupSpecs {
                 rollback,
                 (isPrimary || moveIsDue)
                         ? TrialRequest.tokenFor(context.view(), grant, member)
-                        : "");
+                        : "",
+                isPrimary ? BackupTasks.taskFor(context, group) : Optional.empty());
     }
 
     /** A member that the workload's policy may not use keeps the hooks that it has. */

@@ -63,7 +63,11 @@ public final class ProtectionStatusBuilder {
                 isProtected,
                 isProtected ? "Replicated" : noAgent ? "NoVolumeAgent" : worst.phase().name(),
                 worst.reason());
-        conditions.set(rpoCondition(context, replicas, now));
+        if (context.policy().replicas() == 0) {
+            conditions.remove(RPO_MET);
+        } else {
+            conditions.set(rpoCondition(context, replicas, now));
+        }
         StorageClassCondition.update(conditions, context, decisions);
         ConsistencyCondition.update(conditions, view);
         SnapshotCondition.update(conditions, view);
@@ -72,7 +76,10 @@ public final class ProtectionStatusBuilder {
                 fencedCondition(view, decisions, primary.or(before::primary).isPresent(), now));
         Status status = GenerationStatus.update(before, view, conditions);
         status = DivergenceStatus.update(status, view, conditions);
+        status = BackupCondition.update(status, context, conditions);
         return status.withConditions(conditions.toList())
+                .withPrimaryClusterId(
+                        primary.map(view::clusterIdOf).orElse(before.primaryClusterId()))
                 .withPrimary(primary.or(before::primary))
                 .withEpoch(epoch)
                 .withPhase(worst.phase().name(), worst.reason())
@@ -111,6 +118,8 @@ public final class ProtectionStatusBuilder {
         for (String type : List.of(RPO_MET, FENCED)) {
             conditions.set(new Condition(type, "Unknown", Status.NO_POLICY, message, now));
         }
+        Condition.find(before.conditions(), Status.BACKED_UP)
+                .ifPresent(_ -> conditions.set(Status.BACKED_UP, false, Status.NO_POLICY, message));
         return before.withPhase(ProtectionPhase.Protecting.name(), message)
                 .withConditions(conditions.toList());
     }

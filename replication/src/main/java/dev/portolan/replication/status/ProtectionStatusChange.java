@@ -81,6 +81,7 @@ public record ProtectionStatusChange(Status before, Status after) {
                             after.reason()));
         }
         PauseCondition.event(before, after).ifPresent(events::add);
+        BackupCondition.event(before, after).ifPresent(events::add);
         GenerationStatus.lossOfData(after)
                 .filter(loss -> !GenerationStatus.lossOfData(before).equals(Optional.of(loss)))
                 .ifPresent(loss -> events.add(RecordEvent.warning("SnapshotPinned", loss)));

@@ -33,7 +33,8 @@ final class ReplicaStatuses {
             ApplicationView view, List<GroupDecision> decisions, Instant now) {
         var members = new TreeSet<ClusterName>();
         decisions.forEach(decision -> members.addAll(decision.replicas()));
-        if (members.isEmpty()) {
+        if (members.isEmpty()
+                && view.policy().filter(policy -> policy.spec().replicas() == 0).isEmpty()) {
             return view.application().status().replicas();
         }
         List<ReplicaStatus> replicas = new ArrayList<>();

@@ -8,6 +8,7 @@ import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Revision;
+import dev.portolan.model.volume.BackupRule;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
@@ -18,6 +19,7 @@ import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.RetainedCopy;
+import dev.portolan.model.volume.VolumeBackup;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
 import dev.portolan.model.volume.VolumeGroupStatus;
@@ -41,7 +43,7 @@ import java.util.stream.Stream;
  *     workload
  * @param members all member clusters, by name
  * @param attestedStopped the former primary that, as a person has attested, no longer writes
- * @param operations the application's unfinished RecoveryOperations, oldest first, without drills
+ * @param operations the application's unfinished moves and restores, oldest first, without drills
  * @param cohort while the primary is not ready: the applications of this namespace that fail over
  *     from it automatically, or have done so
  * @param retained while a Restore asks for them: the retained copies of this namespace
@@ -60,7 +62,8 @@ public record ApplicationView(
         List<ProtectedApplication> cohort,
         List<RetainedCopy> retained,
         Set<ClusterName> renumbered,
-        PlacePermission hookPermission) {
+        PlacePermission hookPermission,
+        BackupView backups) {
     public ApplicationView {
         verdicts = List.copyOf(verdicts);
         members = Map.copyOf(members);
@@ -264,7 +267,20 @@ public record ApplicationView(
     }
 
     /** Returns the generations among which a Restore chooses, in the same form. */
-    public Map<String, List<RestorePoint>> restorePoints(RestorePoint.Choice choice) {
+    public Map<String, List<RestorePoint>> restorePoints(
+            RestorePoint.Choice choice, ClusterName target) {
+        if (choice.backupOf().isPresent()) {
+            return VolumeBackup.pointsFor(
+                    backups.catalog(),
+                    choice.location()
+                            .or(() ->
+                                    policy.flatMap(found -> found.spec().backup())
+                                            .map(BackupRule::location))
+                            .orElse(""),
+                    choice.backupOf().get(),
+                    grantedEpochs().keySet(),
+                    target);
+        }
         return choice.retainedFrom()
                 .map(former ->
                         RetainedCopy.pointsFor(
@@ -328,6 +344,21 @@ public record ApplicationView(
                                 + " of "
                                 + MessageText.count(pods, "pod"))
                 : Optional.empty();
+    }
+
+    /** Returns the identity of the cluster that a member is now; empty if it is unknown. */
+    public String clusterIdOf(ClusterName member) {
+        MemberCluster cluster = members.get(member);
+        return cluster == null ? "" : cluster.status().clusterId();
+    }
+
+    /** Returns true if a member has the name of the last primary, but is another cluster. */
+    public boolean replacesPrimary(ClusterName member) {
+        ProtectedApplication.Status status = application.status();
+        return status.primary().equals(Optional.of(member))
+                && !status.primaryClusterId().isEmpty()
+                && !clusterIdOf(member).isEmpty()
+                && !clusterIdOf(member).equals(status.primaryClusterId());
     }
 
     public boolean isReady(ClusterName member) {

@@ -194,12 +194,14 @@ public final class ApplicationViewReader {
                         claim -> claim(application.namespace(), claim),
                         group -> isProtected(application, group));
 
-        List<RecoveryOperation> operations =
+        List<RecoveryOperation> unfinished =
                 unfinishedOperations(application.namespace()).stream()
                         .filter(operation ->
                                 operation.spec().application().equals(application.name()))
                         .filter(operation -> !operation.isDrill())
                         .toList();
+        List<RecoveryOperation> operations =
+                unfinished.stream().filter(operation -> !operation.concernsBackups()).toList();
         Set<ClusterName> involved = involvedIn(application, operations);
         List<GroupView> groups = source.read(layout.claims().keySet(), layout, involved);
         List<GroupView> surplus = source.read(layout.surplus(), layout, involved);
@@ -207,10 +209,11 @@ public final class ApplicationViewReader {
         boolean mayStopSoon = !operations.isEmpty() && application.status().recovery().isEmpty();
         Optional<Placement> placement =
                 get(Placement.key(ref)).flatMap(stored -> parse(stored, Placement::read));
+        Optional<ReplicationPolicy> policy = policyOf(application);
         var view =
                 new ApplicationView(
                         application,
-                        policyOf(application),
+                        policy,
                         placement,
                         workload.map(document ->
                                         verdictCache.get(
@@ -225,7 +228,8 @@ public final class ApplicationViewReader {
                         retainedCopies(application, operations),
                         workload.map(found -> renumbered(found, placement, clusters))
                                 .orElse(Set.of()),
-                        hookPermission(application, placement));
+                        hookPermission(application, placement),
+                        BackupView.read(store, policy, unfinished, groups));
         return new Result(view, surplus);
     }
 

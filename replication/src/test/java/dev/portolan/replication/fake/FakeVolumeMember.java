@@ -46,6 +46,7 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
     private final Map<String, Bytes> claimSizes = new ConcurrentHashMap<>();
     private final Set<String> terminating = ConcurrentHashMap.newKeySet();
     private final Map<String, Integer> deletions = new ConcurrentHashMap<>();
+    private final Map<String, Document> secrets = new ConcurrentHashMap<>();
     private final Map<String, Document> retained = new ConcurrentHashMap<>();
     private volatile boolean reachable = true;
     private volatile boolean hanging;
@@ -147,12 +148,27 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
         retained.remove(name);
     }
 
+    @Override
+    public Optional<Document> get(ResourceKey key) {
+        requireReachable();
+        return Optional.ofNullable(secrets.get(key.name()));
+    }
+
+    public Map<String, Document> secrets() {
+        return secrets;
+    }
+
     public void delete(String name) {
+        secrets.remove(name);
         announce(objects.remove(name));
     }
 
     /** Applies a spec, or returns empty if the leader's term is stale, as real members do. */
     Optional<Document> apply(Document object, Term term) {
+        if (object.kind().equals("Secret")) {
+            secrets.put(object.name(), object);
+            return Optional.of(object);
+        }
         if (object.kind().equals(VolumeGroup.KIND)) {
             beforeApply.accept(VolumeGroup.read(object).spec());
         }

@@ -2,9 +2,14 @@ package dev.portolan.replication.fake;
 
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Maps;
+
+import dev.portolan.controller.Controller;
 import dev.portolan.controller.ControllerRuntime;
+import dev.portolan.members.FederationUid;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.EventSink;
@@ -21,16 +26,20 @@ import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
+import dev.portolan.model.volume.BackupLocation;
+import dev.portolan.model.volume.BucketAccess;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RetainedCopy;
+import dev.portolan.model.volume.VolumeBackup;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationOptions;
 import dev.portolan.replication.agent.AgentClock;
@@ -39,7 +48,9 @@ import dev.portolan.replication.agent.AgentPorts;
 import dev.portolan.replication.agent.PauseBarrier;
 import dev.portolan.replication.agent.VolumeAgent;
 import dev.portolan.replication.agent.VolumeAgentOptions;
+import dev.portolan.replication.controller.BackupLocationController;
 import dev.portolan.replication.controller.ReplicationControllers;
+import dev.portolan.replication.generation.DurableFileOps;
 import dev.portolan.replication.lease.VolumeLease;
 import dev.portolan.replication.mover.PeerAuthority;
 
@@ -48,6 +59,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -55,8 +67,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * A replication controller and fake member clusters in one process, with real agents, directories
@@ -75,6 +89,8 @@ public final class ReplicationTestbed implements AutoCloseable {
 
     private final InstantSource clock = InstantSource.system();
     private final PeerAuthority authority = PeerAuthority.create(clock.instant());
+    private final FederationUid federation = new FederationUid(UUID.randomUUID().toString());
+    private final Map<String, String> clusterIds = new ConcurrentHashMap<>();
     private final Path root;
     private final BreakableStore store = new BreakableStore();
     private final FakeEpochs epochs = new FakeEpochs();
@@ -159,7 +175,22 @@ public final class ReplicationTestbed implements AutoCloseable {
         Instant now = clock.instant();
         store.put(
                 MemberCluster.key(member.name()),
-                (ready ? member.readySince(now) : member.notReadySince(now)).document());
+                (ready ? member.readySince(now) : member.notReadySince(now))
+                        .document()
+                        .edit(object ->
+                                object.withObject("/status")
+                                        .put("clusterId", clusterIds.getOrDefault(name, name))));
+    }
+
+    /** Lets a new, empty cluster take a member's name. */
+    public void replaceCluster(String name) throws Exception {
+        agent(name).close();
+        DurableFileOps.deleteRecursively(dataDirectory(name));
+        member(name).deleteClaim(CLAIM);
+        clusterIds.put(name, "another");
+        setReady(name, true);
+        member(name).delete(VolumeGroup.objectName(GROUP));
+        startAgent(name);
     }
 
     /**
@@ -259,7 +290,17 @@ public final class ReplicationTestbed implements AutoCloseable {
         controller =
                 ControllerRuntime.start(
                         new ControllerRuntime.Ports(store, Leadership.always(new Term(term)), sink),
-                        ReplicationControllers.of(ports, options));
+                        Stream.concat(
+                                        ReplicationControllers.of(ports, options).stream(),
+                                        Stream.of(
+                                                BackupLocationController.of(
+                                                        ports,
+                                                        new BackupLocationController.ControlCluster(
+                                                                federation,
+                                                                archive -> archive.write(1),
+                                                                root))))
+                                .<Controller<?>>map(each -> each)
+                                .toList());
     }
 
     /** Makes a scheduler filter reject a member. A new leader sees that at once. */
@@ -381,6 +422,51 @@ public final class ReplicationTestbed implements AutoCloseable {
                  "spec": {"policyRef": "tight", "priority": %d, "workload": {"apiVersion": "apps/v1", "kind": "StatefulSet", "name": "none"}}}
                 """
                         .formatted(namespace, name, primary, priority));
+    }
+
+    /** Stores a BackupLocation with its Secret, or replaces only the Secret. */
+    public void putLocation(BucketAccess access, String name) {
+        store.put(
+                new ResourceKey(ResourceType.SECRETS, Namespace.SYSTEM, name),
+                Json.document(
+                        Map.of(
+                                "data",
+                                Maps.transformValues(
+                                        Map.of(
+                                                "accessKeyId",
+                                                access.accessKeyId(),
+                                                "secretAccessKey",
+                                                access.secretAccessKey(),
+                                                "key",
+                                                access.key()),
+                                        text ->
+                                                Base64.getEncoder()
+                                                        .encodeToString(text.getBytes(UTF_8))))));
+        if (store.get(BackupLocation.key(name), ReadConsistency.LOCAL).isEmpty()) {
+            store.put(
+                    BackupLocation.key(name),
+                    Json.document(
+                            Map.of(
+                                    "metadata",
+                                    Map.of("name", name, "uid", name),
+                                    "spec",
+                                    Map.of(
+                                            "s3",
+                                            access.s3(),
+                                            "secretName",
+                                            name,
+                                            "controlCluster",
+                                            Map.of("interval", "1h")))));
+        }
+    }
+
+    public List<VolumeBackup> backups() {
+        return store
+                .list(ResourceType.VOLUME_BACKUPS, Namespace.NONE, ReadConsistency.LOCAL)
+                .items()
+                .stream()
+                .map(stored -> VolumeBackup.read(stored.content()))
+                .toList();
     }
 
     /** Returns the control cluster's RetainedCopies. */

@@ -248,7 +248,9 @@ class ReplicationPlannerTest {
                 Optional.empty(),
                 SnapshotMethod.Auto,
                 Optional.empty(),
-                false);
+                false,
+                Optional.empty(),
+                Optional.empty());
     }
 
     /**

@@ -6,6 +6,7 @@ import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.replication.view.ApplicationView;
+import dev.portolan.replication.view.BackupView;
 
 import org.junit.jupiter.api.Test;
 
@@ -59,7 +60,8 @@ class FailoverOrderTest {
                         Stream.concat(Stream.of(application), Stream.of(others)).toList(),
                         List.of(),
                         Set.of(),
-                        PlacePermission.EVERYWHERE);
+                        PlacePermission.EVERYWHERE,
+                        BackupView.NONE);
         return FailoverOrder.reasonToWait(view, Duration.ofSeconds(overdueSeconds)).orElse("");
     }
 

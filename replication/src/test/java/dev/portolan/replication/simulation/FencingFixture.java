@@ -20,6 +20,7 @@ import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
+import dev.portolan.replication.view.BackupView;
 
 import java.time.Instant;
 import java.util.List;
@@ -92,7 +93,9 @@ final class FencingFixture {
                         Optional.empty(),
                         SnapshotMethod.Auto,
                         Optional.empty(),
-                        false));
+                        false,
+                        Optional.empty(),
+                        Optional.empty()));
     }
 
     /**
@@ -143,6 +146,7 @@ final class FencingFixture {
                 List.of(),
                 List.of(),
                 Set.of(),
-                PlacePermission.EVERYWHERE);
+                PlacePermission.EVERYWHERE,
+                BackupView.NONE);
     }
 }

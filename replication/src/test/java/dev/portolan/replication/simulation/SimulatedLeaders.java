@@ -186,6 +186,8 @@ final class SimulatedLeaders {
                 }
                 scheduleInControlCluster(delayMillis, continuation);
             }
+            case ReplicationEffect.WriteCredentials _ ->
+                    throw new AssertionError("the policy has no backups");
             case ReplicationEffect.UpdateStatus update -> {
                 if (leaderTerm == term) {
                     control.updateStatus(update.status());

@@ -23,6 +23,7 @@ import dev.portolan.replication.recovery.ProtectionPhase;
 import dev.portolan.replication.recovery.ReconcileTime;
 import dev.portolan.replication.recovery.RecoveryContext;
 import dev.portolan.replication.view.ApplicationView;
+import dev.portolan.replication.view.BackupView;
 
 import org.junit.jupiter.api.Test;
 
@@ -169,7 +170,8 @@ class ProtectionStatusBuilderTest {
                 List.of(),
                 List.of(),
                 Set.of(),
-                PlacePermission.EVERYWHERE);
+                PlacePermission.EVERYWHERE,
+                BackupView.NONE);
     }
 
     private static ProtectedApplication application(ProtectedApplication.Status status) {

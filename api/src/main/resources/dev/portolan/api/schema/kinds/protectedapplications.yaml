@@ -84,6 +84,10 @@ spec:
                   type: object
                   description: The generations that the members retain, by volume group and newest first. About 256 are listed at most.
                   additionalProperties: {type: array, items: {$ref: dev.portolan.RestorePoint}}
+                primaryClusterId: {type: string, description: The identity of the cluster in which the primary last wrote. Another cluster with the primary's name does not start the application.}
+                backupLocation: {type: string, description: The BackupLocation that the policy names.}
+                lastBackup: {type: string, format: date-time, description: "The snapshot time of the newest backup; of several groups, the oldest."}
+                lastBackupVerification: {type: string, format: date-time, description: The time at which a backup was last read back without a fault.}
                 lastDrill: {$ref: dev.portolan.DrillResult, description: The outcome of the latest drill.}
                 divergences:
                   type: array

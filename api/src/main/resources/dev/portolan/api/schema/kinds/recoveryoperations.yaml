@@ -34,7 +34,7 @@ spec:
               required: [application, type]
               properties:
                 application: {type: string, description: The ProtectedApplication in the same namespace.}
-                type: {type: string, enum: [Failover, Relocate, Failback, Drill, Restore], description: "Failover promotes a replica without the primary's help. Relocate is a planned move without loss. Failback relocates to the preferred member, or else to the previous primary. Restore rolls the volumes back to an older generation. Drill starts an isolated copy on a replica, and moves nothing."}
+                type: {type: string, enum: [Failover, Relocate, Failback, Drill, Restore, Backup, Verify], description: "Failover promotes a replica without the primary's help. Relocate is a planned move without loss. Failback relocates to the preferred member, or else to the previous primary. Restore rolls the volumes back to an older generation. Drill starts an isolated copy on a replica, and moves nothing. Backup writes a new snapshot to the bucket, and Verify reads the newest backup back."}
                 target: {$ref: dev.portolan.ClusterName, description: "The new primary, or the member of a Drill. Except for a Failback, defaults to the ready member with the newest copy. Requires the verb place on that member."}
                 expectedEpoch: {type: integer, format: int64, minimum: 0, description: A precondition. The operation fails if the application has a different epoch.}
                 acceptDataLoss: {type: boolean, default: false, description: "Must be true for a Failover, which loses the writes made after the target's copy, and for a Restore."}
@@ -47,11 +47,13 @@ spec:
                 attestStopped: {$ref: dev.portolan.ClusterName, description: "For a Failover, a member on which you have verified that the application has stopped and cannot restart. Replaces the proof of fencing. Requires the verb attest on that member."}
                 restore:
                   type: object
-                  description: For a Restore, the generations to roll back to. Set either asOf or generation.
+                  description: "For a Restore, the generations to roll back to. With backupOf, also the backup from which a Failover starts. Set either asOf or generation."
                   properties:
                     asOf: {type: string, format: date-time, description: Chooses each group's newest restore point at or before this time.}
                     generation: {type: integer, format: int64, minimum: 1, description: Chooses the restore point with this number. Only for an application with one volume group.}
                     retainedFrom: {type: string, maxLength: 253, description: "The name of a former application of this namespace. The point is chosen among its RetainedCopies."}
+                    backupOf: {type: string, pattern: "^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?/[a-z0-9.-]{1,253}$", description: "An application as NAMESPACE/NAME. The point is chosen among its VolumeBackups. In another namespace, this requires the verb restore on that ProtectedApplication."}
+                    location: {type: string, maxLength: 253, description: "The BackupLocation of those backups. Defaults to that of the policy. Naming one requires the verb restore, because it may be another federation's."}
                     notBefore: {type: string, format: date-time, description: A precondition. The operation fails if a chosen point is older.}
             status:
               type: object

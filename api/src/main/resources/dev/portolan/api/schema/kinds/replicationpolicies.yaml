@@ -32,7 +32,7 @@ spec:
               properties:
                 rpo: {$ref: dev.portolan.Duration, default: 5m, description: "The recovery point objective: the maximum age of the latest copy, such as 5m."}
                 enforceRpo: {type: boolean, description: "Whether writers are paused before the latest copy is older than the RPO, which must be at least 3s. A failover then loses no more than the RPO, but the application stops while it has no replica."}
-                replicas: {type: integer, format: int32, minimum: 1, default: 1, description: The number of copies in addition to the primary.}
+                replicas: {type: integer, format: int32, minimum: 0, default: 1, description: "The number of copies in other members. 0 needs backup, and suits a federation of one member."}
                 spreadBy: {type: string, enum: [cluster, region, provider], default: region, description: The failure domain that the primary and the copies must not share.}
                 fencing:
                   type: object
@@ -55,6 +55,8 @@ spec:
                     hourly: {type: integer, format: int32, minimum: 0, maximum: 1000, default: 3, description: The number of hours whose last generation is kept.}
                     daily: {type: integer, format: int32, minimum: 0, maximum: 1000, default: 3, description: The number of days in UTC whose last generation is kept.}
                     gracePeriod: {$ref: dev.portolan.Duration, default: 168h, description: "The time for which generations are kept after most of the data has vanished, and after the protection has ended."}
+                backup: {$ref: dev.portolan.BackupRule, description: "Sends snapshots to an S3 bucket too, encrypted and incrementally."}
+                drillInterval: {$ref: dev.portolan.Duration, description: The time between automatic drills of each application. None if absent.}
                 skipOwners: {type: boolean, description: "Whether a restore leaves the owners of files to the storage. Set it for volumes that refuse chown, such as those of an EFS access point."}
                 bandwidthLimit: {type: string, pattern: '^[1-9][0-9]{0,5}(Ki|Mi|Gi|M|G)$', description: "The bytes per second that each volume group may send to each copy, such as 50Mi. Unlimited if absent."}
                 snapshotMethod: {type: string, enum: [Auto, CSI, Freeze], default: Auto, description: "The way in which snapshots are taken. CSI uses the member's CSI snapshots, and falls back to Freeze, which reads the volumes of frozen pods. Auto is CSI if the member has them and the RPO is at least 3m."}

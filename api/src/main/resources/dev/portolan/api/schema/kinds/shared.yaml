@@ -587,14 +587,50 @@ dev.portolan.RestoreSource:
   properties:
     member: {type: string, description: The member that holds the generation.}
     group: {type: string, description: "The volume group whose snapshot it is, as NAMESPACE/APPLICATION/GROUP."}
-    copy: {type: string, description: The name of a RetainedCopy; empty for the member's replica.}
+    copy: {type: string, description: "The name of a RetainedCopy, or of a backup; empty for the member's replica."}
+    location: {type: string, description: "For a backup, the BackupLocation from which the member downloads it."}
+
+dev.portolan.BackupRetention:
+  type: object
+  description: "The backups that the bucket keeps. One is kept if any of the rules selects it, or while it is locked. If absent: latest 2, hourly 24 and daily 14."
+  properties:
+    latest: {type: integer, format: int32, minimum: 1, maximum: 1000, default: 2, description: The number of newest backups.}
+    minutely: {type: integer, format: int32, minimum: 0, maximum: 1000, description: The number of minutes whose last backup is kept.}
+    hourly: {type: integer, format: int32, minimum: 0, maximum: 1000, description: The number of hours whose last backup is kept.}
+    daily: {type: integer, format: int32, minimum: 0, maximum: 1000, description: The number of days in UTC whose last backup is kept.}
+    gracePeriod: {$ref: dev.portolan.Duration, default: 168h, description: "The time for which a backup is kept if the next one is of another epoch, or has less than half of its data."}
+
+dev.portolan.BackupRule:
+  type: object
+  description: The rule that sends snapshots to a bucket.
+  required: [location]
+  properties:
+    location: {type: string, minLength: 1, maxLength: 253, description: The name of a BackupLocation.}
+    interval: {$ref: dev.portolan.Duration, default: 1h, description: "The time between backups. Each is the newest snapshot, so they are at least a third of the RPO apart."}
+    retention: {$ref: dev.portolan.BackupRetention, description: "The backups that the bucket keeps. If absent: latest 2, hourly 24 and daily 14."}
+    verifyInterval: {$ref: dev.portolan.Duration, description: The time after which the primary reads the newest backup back. Never if absent.}
+
+dev.portolan.BackupProblem:
+  type: object
+  description: The reason why a backup cannot be written or read.
+  required: [reason]
+  properties:
+    reason: {type: string, enum: [LocationNotReady, InvalidSecret, WrongKey, PrefixInUse, NoSuchBucket, AccessDenied, BucketUnreachable, BucketSlow, BucketFull, BackupDamaged, BackupLate, BackupFailed], description: The kind of problem.}
+    message: {type: string, description: The request or the object that failed.}
+
+dev.portolan.BackupAnswer:
+  type: object
+  description: The result of one piece of work with a bucket.
+  properties:
+    token: {type: string, description: The request or the backup to which it belongs.}
+    problem: {$ref: dev.portolan.BackupProblem, description: Absent after a success.}
 
 dev.portolan.Recovery:
   type: object
   description: One move of a protected application's primary, with the bounds of its data loss. A planned move has no loss fields.
   required: [type, from, to, startTime]
   properties:
-    type: {type: string, enum: [Failover, Relocate, Failback, Drill, Restore], description: The kind of move.}
+    type: {type: string, enum: [Failover, Relocate, Failback, Drill, Restore, Backup, Verify], description: The kind of move.}
     from: {type: string, description: The old primary.}
     to: {type: string, description: The new primary.}
     epoch: {type: integer, format: int64, minimum: 0, description: The fencing epoch of the new primary.}

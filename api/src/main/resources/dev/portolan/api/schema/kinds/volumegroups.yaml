@@ -80,6 +80,19 @@ spec:
                     source: {$ref: dev.portolan.RestoreSource, description: "The holder from which the primary receives the generation, if it lacks it."}
                     generation: {type: integer, format: int64, minimum: 0, description: The snapshot's number.}
                 trial: {type: string, description: A token that asks for a trial restore before a planned move or a Restore.}
+                backup:
+                  type: object
+                  description: The granted primary's work with buckets.
+                  properties:
+                    credentials: {type: string, description: The digest of the group's Secret in portolan-system.}
+                    rule: {$ref: dev.portolan.BackupRule, description: Absent if the primary only restores a backup.}
+                    request:
+                      type: object
+                      description: The wish of a RecoveryOperation.
+                      required: [type]
+                      properties:
+                        token: {type: string, description: Differs for each operation.}
+                        type: {type: string, enum: [Failover, Relocate, Failback, Drill, Restore, Backup, Verify], description: The operation's type.}
                 mover:
                   type: object
                   description: The settings for storing and sending generations, from the ReplicationPolicy.
@@ -194,6 +207,23 @@ spec:
                     token: {type: string, description: The spec.trial that it answers.}
                     failure: {type: string, description: The reason why a restore would fail. Empty if the trial passed or was inconclusive.}
                     pending: {type: boolean, description: True while a secondary has not yet tried its storage with the current settings.}
+                backup:
+                  type: object
+                  description: A primary's report on spec.backup.
+                  properties:
+                    credentials: {type: string, description: The digest of the credentials that the agent holds.}
+                    last: {type: string, format: date-time, description: The snapshot time of the newest backup of this epoch.}
+                    verified: {type: string, format: date-time, description: The time at which a backup was last read back without a fault.}
+                    problem: {$ref: dev.portolan.BackupProblem, description: The failure of the last attempt.}
+                    damage:
+                      type: object
+                      description: "A damaged backup, until a later one has been read back."
+                      required: [backup]
+                      properties:
+                        backup: {type: string, format: date-time, description: Its snapshot time.}
+                        message: {type: string, description: The fault.}
+                    answer: {$ref: dev.portolan.BackupAnswer, description: The result of the latest request.}
+                    download: {$ref: dev.portolan.BackupAnswer, description: The result of the last attempt to fetch the backup that is being restored.}
                 generationEpoch: {type: integer, format: int64, minimum: 0, description: The epoch in which the latest snapshot was taken.}
                 stepDown:
                   type: object

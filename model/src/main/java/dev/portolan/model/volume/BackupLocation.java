@@ -1,0 +1,121 @@
+package dev.portolan.model.volume;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import io.soabase.recordbuilder.core.RecordBuilder;
+
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * A prefix in an S3 bucket that holds the backups of one federation ({@code portolan.dev/v1alpha1
+ * BackupLocation}).
+ */
+public record BackupLocation(String name, Spec spec, Status status) {
+    /** The condition that is True while the bucket responds and accepts the key. */
+    public static final String READY = "Ready";
+
+    /**
+     * The bucket, and the rules for writing to it.
+     *
+     * @param secretName the Secret in {@code portolan-system} with {@code accessKeyId}, {@code
+     *     secretAccessKey} and {@code key}
+     * @param readOnly whether the backups are only restored. They may then be another federation's.
+     * @param controlCluster present if the control cluster is backed up here
+     */
+    public record Spec(
+            S3Bucket s3,
+            String secretName,
+            boolean readOnly,
+            Optional<BackupSchedule> controlCluster) {
+        public Spec {
+            if (s3 == null || secretName.isEmpty()) {
+                throw new IllegalArgumentException("s3 and secretName are required");
+            }
+            if (readOnly && controlCluster.isPresent()) {
+                throw new IllegalArgumentException(
+                        "readOnly cannot be combined with controlCluster; remove one of them");
+            }
+        }
+    }
+
+    /**
+     * The result of the control cluster's last check.
+     *
+     * @param accepted the {@link #identity} that the bucket has last confirmed; members get no
+     *     other
+     * @param lastControlBackup the time of the newest backup of the control cluster
+     */
+    @RecordBuilder
+    public record Status(
+            String accepted, Optional<Instant> lastControlBackup, List<Condition> conditions)
+            implements BackupLocationStatusBuilder.With {
+        public static final Status EMPTY = new Status("", Optional.empty(), List.of());
+
+        public Status {
+            conditions = List.copyOf(conditions);
+        }
+    }
+
+    /**
+     * Decodes a BackupLocation object.
+     *
+     * @throws dev.portolan.model.resource.DocumentException if a field is invalid
+     */
+    public static BackupLocation read(Document document) {
+        Status status =
+                document.has("status") ? document.read(Status.class, "status") : Status.EMPTY;
+        return new BackupLocation(document.name(), document.read(Spec.class, "spec"), status);
+    }
+
+    public static ResourceKey key(String name) {
+        return ResourceKey.of(ResourceType.BACKUP_LOCATIONS, name);
+    }
+
+    public ResourceKey secretKey() {
+        return new ResourceKey(ResourceType.SECRETS, Namespace.SYSTEM, spec.secretName());
+    }
+
+    /**
+     * Returns the access to the whole location.
+     *
+     * @throws IllegalArgumentException if the Secret is absent or incomplete
+     */
+    public BucketAccess access(Optional<Document> secret) {
+        String name = "Secret " + Namespace.SYSTEM + "/" + spec.secretName();
+        Document found =
+                secret.orElseThrow(() -> new IllegalArgumentException(name + " does not exist"));
+        UnaryOperator<String> value =
+                field ->
+                        found.optionalText("data", field)
+                                .map(encoded ->
+                                        new String(Base64.getDecoder().decode(encoded), UTF_8)
+                                                .strip())
+                                .filter(text -> !text.isEmpty())
+                                .orElseThrow(() ->
+                                        new IllegalArgumentException(name + " has no " + field));
+        return new BucketAccess(
+                spec.s3(),
+                value.apply("accessKeyId"),
+                value.apply("secretAccessKey"),
+                value.apply("key"));
+    }
+
+    /**
+     * Returns a digest of all that decides whether the backups there may be used. New credentials
+     * keep it.
+     */
+    public String identity(BucketAccess access) {
+        return access.derive(
+                "identity %s %s %s".formatted(spec.s3().endpoint(), spec.s3(), spec.readOnly()));
+    }
+}

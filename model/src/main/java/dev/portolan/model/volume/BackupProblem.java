@@ -1,0 +1,29 @@
+package dev.portolan.model.volume;
+
+import dev.portolan.model.resource.Condition;
+
+import java.time.Instant;
+
+/** The reason why a backup cannot be written or read. */
+public record BackupProblem(Reason reason, String message) {
+    /** The kinds of problem, which are also the reasons of conditions. */
+    public enum Reason {
+        LocationNotReady,
+        InvalidSecret,
+        WrongKey,
+        PrefixInUse,
+        NoSuchBucket,
+        AccessDenied,
+        BucketUnreachable,
+        BucketSlow,
+        BucketFull,
+        /** An object is missing, or does not decrypt. */
+        BackupDamaged,
+        BackupLate,
+        BackupFailed
+    }
+
+    public Condition toCondition(String type, Instant now) {
+        return Condition.of(type, false, reason.name(), message, now);
+    }
+}

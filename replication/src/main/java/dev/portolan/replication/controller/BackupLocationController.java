@@ -1,0 +1,422 @@
+package dev.portolan.replication.controller;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Maps;
+
+import dev.portolan.controller.Controller;
+import dev.portolan.controller.Informer;
+import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
+import dev.portolan.members.FederationUid;
+import dev.portolan.model.control.EventSink;
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoreException;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.SystemObjects;
+import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.model.resource.Write;
+import dev.portolan.model.volume.BackupLocation;
+import dev.portolan.model.volume.BackupProblem;
+import dev.portolan.model.volume.BackupRule;
+import dev.portolan.model.volume.BackupSchedule;
+import dev.portolan.model.volume.BucketAccess;
+import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.ReplicationPolicy;
+import dev.portolan.model.volume.RestorePoint;
+import dev.portolan.model.volume.VolumeBackup;
+import dev.portolan.replication.ReplicationException;
+import dev.portolan.replication.backup.ControlArchives;
+import dev.portolan.replication.bucket.BackupRepository;
+import dev.portolan.replication.bucket.BucketException;
+import dev.portolan.replication.bucket.ObjectStore;
+import dev.portolan.replication.bucket.OwnerMarker;
+import dev.portolan.replication.bucket.S3ObjectStore;
+import dev.portolan.replication.view.BackupView;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Checks each BackupLocation, backs the control cluster up to it, and mirrors its list of backups
+ * as VolumeBackups. A key is a location, or an application that has reported a new backup.
+ */
+public final class BackupLocationController implements Reconciler<ResourceKey> {
+    private static final Logger LOG = LoggerFactory.getLogger(BackupLocationController.class);
+    private static final String CONTROL_BACKED_UP = "ControlClusterBackedUp";
+    private static final Duration RESYNC = Duration.ofMinutes(5);
+    private static final Duration RETRY = Duration.ofSeconds(10);
+
+    /** Three attempts stay within the time limit of a reconciliation. */
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(20);
+
+    /** Ends a slow backup while its condition can still be written. */
+    private static final Duration UPLOAD_TIMEOUT = Duration.ofSeconds(90);
+
+    /** Bounds what a bucket can add to the store. */
+    private static final int MAX_GROUPS = 4096;
+
+    /**
+     * The facts about this control cluster.
+     *
+     * @param scratch an existing private directory for temporary files
+     */
+    public record ControlCluster(
+            FederationUid federation, ControlArchives.Source archives, Path scratch) {}
+
+    private record Listed(StoredObject stored, VolumeBackup backup) {}
+
+    private final ReplicationControllers.Ports ports;
+    private final ControlCluster control;
+    private final Informer<Listed> catalog =
+            new Informer<>(
+                    stored -> Optional.of(new Listed(stored, VolumeBackup.read(stored.content()))));
+    private final Informer<Listed>.Index<String> byLocation =
+            catalog.indexBy(listed -> listed.backup().status().location());
+    private final Informer<Listed>.Index<String> byApplication =
+            catalog.indexBy(listed -> listed.backup().application());
+    private final Informer<BackupLocation> locations =
+            new Informer<>(stored -> Optional.of(BackupLocation.read(stored.content())));
+    private final Informer<BackupLocation>.Index<ResourceKey> bySecret =
+            locations.indexBy(BackupLocation::secretKey);
+
+    private BackupLocationController(ReplicationControllers.Ports ports, ControlCluster control) {
+        this.ports = ports;
+        this.control = control;
+    }
+
+    public static Controller<ResourceKey> of(
+            ReplicationControllers.Ports ports, ControlCluster control) {
+        return Controller.of(
+                "backup-locations",
+                Controller.Concurrency.PER_KEY,
+                _ -> new BackupLocationController(ports, control));
+    }
+
+    @Override
+    public List<ResourceType> types() {
+        return List.of(
+                ResourceType.BACKUP_LOCATIONS,
+                ResourceType.VOLUME_BACKUPS,
+                ResourceType.PROTECTED_APPLICATIONS,
+                ResourceType.SECRETS);
+    }
+
+    @Override
+    public void observe(WatchEvent event, Consumer<ResourceKey> enqueue) {
+        ResourceKey key = event.object().key();
+        if (key.type().equals(ResourceType.VOLUME_BACKUPS)) {
+            catalog.observe(event).stream()
+                    .map(listed -> BackupLocation.key(listed.backup().status().location()))
+                    .filter(location -> ports.get(location).isEmpty())
+                    .forEach(enqueue);
+        } else if (key.type().equals(ResourceType.SECRETS)) {
+            bySecret.get(key)
+                    .forEach(location -> enqueue.accept(BackupLocation.key(location.name())));
+        } else if (key.type().equals(ResourceType.BACKUP_LOCATIONS)) {
+            var _ = locations.observe(event);
+            if (event.changes(
+                    location -> List.of(location.at("spec"), location.at("status", "accepted")))) {
+                enqueue.accept(key);
+            }
+        } else if (event.type() == WatchEvent.Type.MODIFIED
+                && event.changes(application -> application.at("status", "lastBackup"))) {
+            enqueue.accept(key);
+        }
+    }
+
+    @Override
+    public ReconcileResult reconcile(ResourceKey key) {
+        Optional<StoredObject> stored = ports.get(key);
+        if (key.type().equals(ResourceType.PROTECTED_APPLICATIONS)) {
+            return stored.map(found -> listBackupsOf(ProtectedApplication.read(found.content())))
+                    .orElse(ReconcileResult.DONE);
+        }
+        return stored.map(this::reconcileLocation)
+                .orElseGet(() ->
+                        ReconcileResult.write(
+                                changes(key.name(), byLocation.get(key.name()), List.of())));
+    }
+
+    private ReconcileResult listBackupsOf(ProtectedApplication application) {
+        String location =
+                ports.get(
+                                ResourceKey.of(
+                                        ResourceType.REPLICATION_POLICIES,
+                                        application.spec().policyRef()))
+                        .flatMap(policy -> ReplicationPolicy.read(policy.content()).spec().backup())
+                        .map(BackupRule::location)
+                        .orElse(null);
+        if (location == null
+                || !(BackupView.locate(ports.store(), location)
+                        instanceof BackupView.Usable usable)) {
+            return ReconcileResult.DONE;
+        }
+        List<Listed> known =
+                byApplication.get(application.qualifiedName()).stream()
+                        .filter(listed -> listed.backup().status().location().equals(location))
+                        .toList();
+        try (ObjectStore bucket = new S3ObjectStore(usable.access(), IDLE_TIMEOUT)) {
+            return ReconcileResult.write(
+                    changes(
+                            location,
+                            known,
+                            bucket.list(
+                                    BackupRepository.INDEXES
+                                            + BackupRepository.folderOf(application.qualifiedName())
+                                            + "/")));
+        } catch (IOException e) {
+            throw new ReplicationException("cannot list the backups", e);
+        }
+    }
+
+    private ReconcileResult reconcileLocation(StoredObject stored) {
+        BackupLocation location = BackupLocation.read(stored.content());
+        BucketAccess access;
+        try {
+            access = location.access(ports.get(location.secretKey()).map(StoredObject::content));
+        } catch (IllegalArgumentException e) {
+            return notReady(
+                    stored,
+                    location.status(),
+                    new BackupProblem(
+                            BackupProblem.Reason.InvalidSecret, String.valueOf(e.getMessage())));
+        }
+        Path scratch = control.scratch().resolve("backup-" + stored.content().uid());
+        // The objects are read before the bucket, so that an older list cannot overwrite a newer
+        // one.
+        List<Listed> known = byLocation.get(location.name());
+        try (ObjectStore bucket = new S3ObjectStore(access, IDLE_TIMEOUT)) {
+            OwnerMarker.check(
+                    bucket,
+                    access,
+                    Optional.of(control.federation()).filter(_ -> !location.spec().readOnly()),
+                    scratch,
+                    now());
+            List<Write> writes =
+                    changes(
+                            location.name(),
+                            known,
+                            bucket.list(BackupRepository.INDEXES + BackupRepository.folderOf("")));
+            BackupLocation.Status status =
+                    with(
+                            location.status().withAccepted(location.identity(access)),
+                            Condition.of(
+                                    BackupLocation.READY,
+                                    true,
+                                    "Accepted",
+                                    access + " responds, and accepts the key",
+                                    now()));
+            Duration delay = RESYNC;
+            if (location.spec().controlCluster().isEmpty()) {
+                status =
+                        status.withConditions(
+                                status.conditions().stream()
+                                        .filter(condition ->
+                                                !condition.type().equals(CONTROL_BACKED_UP))
+                                        .toList());
+            } else if (status.accepted().equals(location.status().accepted())) {
+                // Otherwise the members get the location first, and that change starts the backup.
+                BackupSchedule schedule = location.spec().controlCluster().get();
+                status =
+                        backUpControlCluster(
+                                bucket,
+                                access.forFolder(BackupRepository.CONTROL),
+                                scratch,
+                                schedule,
+                                status);
+                delay = Comparators.min(RESYNC, Duration.between(now(), schedule.nextAfter(now())));
+            }
+            return ReconcileResult.write(
+                            Stream.concat(writes.stream(), statusWrite(stored, status).stream())
+                                    .toList())
+                    .againAfter(delay);
+        } catch (IOException e) {
+            return notReady(stored, location.status(), BucketException.problemOf(e));
+        }
+    }
+
+    private BackupLocation.Status backUpControlCluster(
+            ObjectStore bucket,
+            BucketAccess access,
+            Path scratch,
+            BackupSchedule schedule,
+            BackupLocation.Status status) {
+        Instant now = now().truncatedTo(ChronoUnit.MILLIS);
+        Optional<Instant> last = status.lastControlBackup();
+        try (var repository =
+                new BackupRepository(
+                        bucket,
+                        access,
+                        BackupRepository.CONTROL,
+                        scratch,
+                        now,
+                        () -> now().isBefore(now.plus(UPLOAD_TIMEOUT)))) {
+            last =
+                    repository.backups().stream()
+                            .map(backup -> backup.point().time())
+                            .filter(time -> !time.isAfter(now))
+                            .findFirst();
+            boolean isDue = schedule.isDue(last, now);
+            // Pruning also comes first after a failure, so that a lower retention makes room in a
+            // full bucket.
+            if (status.conditions().stream().anyMatch(condition -> !condition.isTrue())) {
+                repository.prune(schedule.retention(), last);
+            }
+            if (isDue) {
+                ControlArchives.upload(repository, control.archives(), now);
+                last = Optional.of(now);
+                LOG.info(
+                        "event=control-backup-written bucket={} bytes={}",
+                        access,
+                        repository.transferredBytes());
+                repository.prune(schedule.retention(), last);
+            }
+            return with(
+                    status.withLastControlBackup(last),
+                    Condition.of(
+                            CONTROL_BACKED_UP,
+                            true,
+                            "Stored",
+                            "the newest backup is of " + last.orElseThrow(),
+                            now));
+        } catch (InterruptedIOException _) {
+            return with(
+                    status.withLastControlBackup(last),
+                    new BackupProblem(
+                                    BackupProblem.Reason.BucketSlow,
+                                    "the backup took more than "
+                                            + UPLOAD_TIMEOUT.toSeconds()
+                                            + " s")
+                            .toCondition(CONTROL_BACKED_UP, now));
+        } catch (IOException | StoreException e) {
+            return with(
+                    status.withLastControlBackup(last),
+                    BucketException.problemOf(e).toCondition(CONTROL_BACKED_UP, now));
+        }
+    }
+
+    /**
+     * An outage leaves the members their credentials. A refusal of this federation or key takes
+     * them away.
+     */
+    private ReconcileResult notReady(
+            StoredObject stored, BackupLocation.Status status, BackupProblem problem) {
+        boolean isRefused =
+                problem.reason() == BackupProblem.Reason.WrongKey
+                        || problem.reason() == BackupProblem.Reason.PrefixInUse;
+        BackupLocation.Status next =
+                with(
+                        isRefused ? status.withAccepted("") : status,
+                        problem.toCondition(BackupLocation.READY, now()));
+        return ReconcileResult.write(statusWrite(stored, next).stream().toList()).againAfter(RETRY);
+    }
+
+    /** Returns the write of a changed status, and records an event for each new failure. */
+    private Optional<Write> statusWrite(StoredObject stored, BackupLocation.Status status) {
+        BackupLocation.Status before = BackupLocation.read(stored.content()).status();
+        for (Condition condition : status.conditions()) {
+            if (!condition.isTrue()
+                    && Condition.find(before.conditions(), condition.type())
+                            .filter(old -> old.reason().equals(condition.reason()))
+                            .isEmpty()) {
+                LOG.warn(
+                        "event=backup-location-failed location={} reason={} message=\"{}\"",
+                        stored.key().name(),
+                        condition.reason(),
+                        condition.message());
+                ports.events()
+                        .record(
+                                stored,
+                                EventSink.Severity.Warning,
+                                condition.reason(),
+                                condition.message());
+            }
+        }
+        return Optional.of(status)
+                .filter(next -> !next.equals(before))
+                .map(next ->
+                        Write.update(
+                                stored.key(),
+                                stored.content().edit(root -> root.set("status", Json.tree(next))),
+                                stored.revision()));
+    }
+
+    private static BackupLocation.Status with(BackupLocation.Status status, Condition condition) {
+        return status.withConditions(condition.mergeInto(status.conditions()));
+    }
+
+    /**
+     * Returns the writes that make some of a location's VolumeBackups match a list of index
+     * objects.
+     */
+    private List<Write> changes(
+            String location, List<Listed> known, List<ObjectStore.Item> indexes) {
+        Instant horizon =
+                now().plus(Duration.ofDays(1)); // Later names would push the real ones out.
+        Map<String, List<RestorePoint>> points = new TreeMap<>();
+        for (ObjectStore.Item index : indexes) {
+            BackupRepository.groupOf(index)
+                    .filter(group -> points.size() < MAX_GROUPS || points.containsKey(group))
+                    .ifPresent(group ->
+                            VolumeBackup.parseObjectName(index.name())
+                                    .filter(point -> point.time().isBefore(horizon))
+                                    .ifPresent(point ->
+                                            points.computeIfAbsent(group, _ -> new ArrayList<>())
+                                                    .addFirst(point)));
+        }
+        Map<ResourceKey, Listed> unseen =
+                new HashMap<>(Maps.uniqueIndex(known, listed -> listed.stored().key()));
+        List<Write> writes = new ArrayList<>();
+        points.forEach((group, found) -> {
+            var status =
+                    new VolumeBackup.Status(
+                            location, group, RestorePoint.thin(found, VolumeBackup.MAX_LISTED));
+            ResourceKey key = VolumeBackup.key(location, GroupName.parse(group));
+            Consumer<ObjectNode> edit = root -> root.set("status", Json.tree(status));
+            Listed before = unseen.remove(key);
+            if (before == null) {
+                writes.add(
+                        Write.create(
+                                key,
+                                SystemObjects.create(
+                                                ResourceType.PORTOLAN_GROUP + "/v1alpha1",
+                                                VolumeBackup.KIND,
+                                                key,
+                                                now())
+                                        .edit(edit)));
+            } else if (!before.backup().status().equals(status)) {
+                writes.add(
+                        Write.update(
+                                key,
+                                before.stored().content().edit(edit),
+                                before.stored().revision()));
+            }
+        });
+        unseen.forEach((key, listed) -> writes.add(Write.delete(key, listed.stored().revision())));
+        return writes;
+    }
+
+    private Instant now() {
+        return ports.clock().instant();
+    }
+}

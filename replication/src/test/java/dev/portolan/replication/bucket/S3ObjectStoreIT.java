@@ -1,0 +1,224 @@
+package dev.portolan.replication.bucket;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpServer;
+
+import dev.portolan.model.volume.BackupProblem.Reason;
+import dev.portolan.model.volume.BucketAccess;
+import dev.portolan.model.volume.S3Bucket;
+import dev.portolan.replication.fake.SeaweedFs;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import software.amazon.awssdk.core.sync.RequestBody;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+
+/** Tests the S3 client against SeaweedFS, and against a server that fails on purpose. */
+@Timeout(120)
+class S3ObjectStoreIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+    @TempDir Path directory;
+
+    @Test
+    @Tag("slow")
+    void aLockedObjectCannotBeDeletedOrHidden() throws IOException {
+        try (var server = new SeaweedFs(directory.resolve("server"))) {
+            BucketAccess access =
+                    server.createBucket(
+                            "locked",
+                            Optional.of(
+                                    new S3Bucket.ObjectLock(S3Bucket.LockMode.Compliance, "1h")));
+            Path file = Files.writeString(directory.resolve("file"), "good");
+            // The second client knows of no lock, like `portolan backup download`.
+            var unaware =
+                    new BucketAccess(
+                            new S3Bucket(
+                                    access.s3().endpoint(),
+                                    "",
+                                    "locked",
+                                    "prod/eu",
+                                    "",
+                                    Optional.empty()),
+                            SeaweedFs.USER,
+                            SeaweedFs.PASSWORD,
+                            SeaweedFs.KEY);
+            try (var store = new S3ObjectStore(access, TIMEOUT);
+                    var reader = new S3ObjectStore(unaware, TIMEOUT)) {
+                store.put(
+                        "data/unlocked",
+                        file,
+                        Optional.empty()); // The first write to a bucket is slow.
+                Instant soon = Instant.now().truncatedTo(ChronoUnit.SECONDS).plusSeconds(10);
+                store.put("data/long", file, Optional.of(soon));
+                store.put("data/short", file, Optional.of(soon));
+
+                List<ObjectStore.Item> items = store.list("data/");
+                store.extendLock(items.getFirst(), soon.plusSeconds(3600));
+                store.extendLock(items.getFirst(), soon);
+                store.extendLock(items.getLast(), soon.plusSeconds(3600));
+                server.client()
+                        .putObject(
+                                request -> request.bucket("locked").key("prod/eu/data/long"),
+                                RequestBody.fromString("ransom"));
+                server.client()
+                        .deleteObject(request -> request.bucket("locked").key("prod/eu/data/long"));
+
+                await().atMost(TIMEOUT).until(() -> store.delete(items.get(1)));
+
+                assertThat(Instant.now()).isAfter(soon);
+                assertThat(store.delete(items.getFirst())).isFalse();
+                assertThat(store.delete(items.getLast())).isFalse();
+                assertThat(reader.list("data/")).containsExactly(items.getFirst(), items.getLast());
+                Path copy = Files.createFile(directory.resolve("copy"));
+                reader.get(items.getFirst(), copy);
+                assertThat(copy).hasContent("good");
+            }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aRealServerRefusesWithOneReasonEach() throws IOException {
+        try (var server = new SeaweedFs(directory.resolve("server"))) {
+            BucketAccess access = server.createBucket("plain", Optional.empty());
+            Path file = Files.writeString(directory.resolve("file"), "first");
+            var otherBucket =
+                    new S3Bucket(access.s3().endpoint(), "", "absent", "", "", Optional.empty());
+            assertFails(
+                    new BucketAccess(access.s3(), SeaweedFs.USER, "wrong", SeaweedFs.KEY),
+                    store -> store.list(""),
+                    Reason.AccessDenied);
+            assertFails(
+                    new BucketAccess(
+                            otherBucket, SeaweedFs.USER, SeaweedFs.PASSWORD, SeaweedFs.KEY),
+                    store -> store.list(""),
+                    Reason.NoSuchBucket);
+            assertFails(
+                    access,
+                    store -> store.get(new ObjectStore.Item("gone", "", 1, Instant.EPOCH), file),
+                    Reason.BackupDamaged);
+            try (var store = new S3ObjectStore(access, TIMEOUT)) {
+                store.putIfAbsent("owner", file);
+                store.putIfAbsent("owner", Files.writeString(file, "second"));
+                store.get(store.list("owner").getFirst(), file);
+                assertThat(file).hasContent("first");
+            }
+            server.kill();
+            assertFails(
+                    access,
+                    store -> store.put("key", file, Optional.empty()),
+                    Reason.BucketUnreachable);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "507, XMinioStorageFull, BucketFull",
+        "403, QuotaExceeded, BucketFull",
+        "503, SlowDown, BucketSlow",
+        "500, InternalError, BackupFailed"
+    })
+    void anErrorOfTheServerHasAReason(int status, String code, Reason reason) throws IOException {
+        Path file = Files.writeString(directory.resolve("file"), "content");
+        assertFailsOn(
+                exchange -> {
+                    exchange.getRequestBody().readAllBytes();
+                    exchange.sendResponseHeaders(status, 0);
+                    exchange.getResponseBody()
+                            .write(("<Error><Code>" + code + "</Code></Error>").getBytes(UTF_8));
+                    exchange.close();
+                },
+                store -> store.put("key", file, Optional.empty()),
+                reason);
+    }
+
+    @Test
+    void aServerThatNeverAnswersIsSlow() throws IOException {
+        assertFailsOn(_ -> {}, store -> store.list(""), Reason.BucketSlow);
+    }
+
+    @Test
+    void aResponseThatBreaksOffIsNoDamage() throws IOException {
+        Path file = Files.createFile(directory.resolve("file"));
+        assertFailsOn(
+                exchange -> {
+                    exchange.sendResponseHeaders(200, 100);
+                    exchange.getResponseBody().write(new byte[10]);
+                    exchange.getResponseBody().flush();
+                    exchange.close();
+                },
+                store -> store.get(new ObjectStore.Item("key", "", 100, Instant.EPOCH), file),
+                Reason.BucketUnreachable);
+    }
+
+    private interface Request {
+        void send(ObjectStore store) throws IOException;
+    }
+
+    private static void assertFailsOn(HttpHandler handler, Request request, Reason reason)
+            throws IOException {
+        HttpServer server =
+                HttpServer.create(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                        0,
+                        "/",
+                        handler);
+        server.start();
+        try {
+            var s3 =
+                    new S3Bucket(
+                            "http://127.0.0.1:" + server.getAddress().getPort(),
+                            "",
+                            "bucket",
+                            "",
+                            "",
+                            Optional.empty());
+            assertFails(
+                    new BucketAccess(s3, "user", "password", SeaweedFs.KEY),
+                    request,
+                    reason,
+                    Duration.ofSeconds(reason == Reason.BucketSlow ? 1 : 20));
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    private static void assertFails(BucketAccess access, Request request, Reason reason) {
+        assertFails(access, request, reason, TIMEOUT);
+    }
+
+    private static void assertFails(
+            BucketAccess access, Request request, Reason reason, Duration timeout) {
+        try (var store = new S3ObjectStore(access, timeout)) {
+            assertThatThrownBy(() -> request.send(store))
+                    .isInstanceOfSatisfying(
+                            BucketException.class,
+                            e ->
+                                    assertThat(BucketException.problemOf(e).reason())
+                                            .as(e.getMessage())
+                                            .isEqualTo(reason));
+        }
+    }
+}

@@ -1,0 +1,299 @@
+package dev.portolan.replication.controller;
+
+import static dev.portolan.replication.controller.TestbedProbes.awaitEnd;
+import static dev.portolan.replication.controller.TestbedProbes.awaitStatus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.volume.BackupCredentials;
+import dev.portolan.model.volume.BackupLocation;
+import dev.portolan.model.volume.BucketAccess;
+import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.replication.fake.ReplicationTestbed;
+import dev.portolan.replication.fake.SeaweedFs;
+import dev.portolan.replication.generation.DurableFileOps;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.model.S3Object;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Tests backups with real agents and controllers, and SeaweedFS as the bucket. */
+@Timeout(180)
+@Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class BackupIT {
+    private static final String LATEST =
+            "'restore': {'backupOf': 'shop/orders', 'asOf': '2999-01-01T00:00:00Z'},"
+                    + " 'acceptDataLoss': true";
+
+    private SeaweedFs server;
+    private ReplicationTestbed federation;
+    private BucketAccess access;
+    private int count;
+
+    @BeforeAll
+    void startServer(@TempDir Path directory) throws IOException {
+        server = new SeaweedFs(directory);
+    }
+
+    @AfterAll
+    void stopServer() {
+        if (server != null) {
+            server.close();
+        }
+    }
+
+    @BeforeEach
+    void protect(@TempDir Path root) throws Exception {
+        access = server.createBucket("bucket-" + ++count, Optional.empty());
+        federation = new ReplicationTestbed(root, "fra", "lon");
+        Files.writeString(journal("fra"), "good");
+        federation.protect("fra", "fra");
+        federation.putLocation(access, "first");
+        federation.editPolicy(spec -> {
+            spec.withObject("/autoFailover").put("enabled", false);
+            spec.putObject("backup").put("location", "first").put("interval", "3650d");
+        });
+        awaitBackedUp("Stored");
+        awaitStatus(federation, status -> status.phase().equals("Protected"));
+    }
+
+    @AfterEach
+    void close() {
+        federation.close();
+    }
+
+    @Test
+    void restoresABackupWhileOnlyThePrimaryHasCredentials() throws Exception {
+        Files.writeString(journal("fra"), "better");
+        assertThat(run("'type': 'Backup'").message()).contains("is in the bucket");
+        awaitListed(2);
+        Files.writeString(journal("fra"), "bad");
+
+        assertThat(run("'type': 'Restore', " + LATEST).reason()).isEqualTo("Completed");
+
+        assertThat(journal("fra")).hasContent("better");
+        assertThat(federation.member("lon").secrets()).isEmpty();
+        assertThat(
+                        BackupCredentials.read(
+                                        federation
+                                                .member("fra")
+                                                .secrets()
+                                                .values()
+                                                .iterator()
+                                                .next())
+                                .target()
+                                .orElseThrow()
+                                .key())
+                .isNotEqualTo(SeaweedFs.KEY);
+        assertThat(run("'type': 'Relocate', 'target': 'lon'").reason()).isEqualTo("Completed");
+        assertThat(run("'type': 'Verify'").message()).contains("is intact");
+        assertThat(federation.member("fra").secrets()).isEmpty();
+
+        federation.editPolicy(spec -> spec.remove("backup"));
+        await().until(() -> federation.member("lon").secrets().isEmpty());
+        assertThat(run("'type': 'Verify'").reason()).isEqualTo("NoBackupRule");
+    }
+
+    @Test
+    void anApplicationWithoutReplicasFailsOverToItsBackup() throws Exception {
+        federation.editPolicy(spec -> spec.put("replicas", 0));
+        federation.editSpec(ReplicationTestbed.APPLICATION, spec -> spec.remove("preferredMember"));
+        awaitStatus(
+                federation,
+                status -> status.phase().equals("Protected") && status.replicas().isEmpty());
+        awaitListed(1);
+        Files.writeString(journal("fra"), "lost");
+        federation.isolate("fra");
+
+        RecoveryOperation.Status failover = run("'type': 'Failover', 'target': 'lon', " + LATEST);
+
+        assertThat(failover.reason()).as(failover.message()).isEqualTo("Completed");
+        assertThat(journal("lon")).hasContent("good");
+        assertThat(failover.recovery().orElseThrow().lostAfter())
+                .contains(failover.restorePoints().get("data").time());
+        awaitListed(2);
+    }
+
+    @Test
+    void anotherClusterUnderThePrimarysNameStartsNothing() throws Exception {
+        awaitListed(1);
+        federation.stopLeader();
+        federation.replaceCluster("fra");
+        federation.member("lon").delete("orders-data");
+        federation.loseLease();
+        federation.startLeader(2);
+
+        awaitStatus(
+                federation,
+                status ->
+                        status.phase().equals("VolumeLost")
+                                && status.reason().contains("is now another cluster"));
+        assertThat(federation.member("fra").listGroups()).isEmpty();
+
+        assertThat(
+                        run("'type': 'Failover', 'target': 'fra', 'attestStopped': 'fra', "
+                                        + LATEST)
+                                .reason())
+                .isEqualTo("Completed");
+        assertThat(journal("fra")).hasContent("good");
+
+        // A node that has lost its record of the volumes must not fetch the backup again.
+        awaitBackedUp("Stored");
+        Files.writeString(journal("fra"), "later");
+        federation.agent("fra").close();
+        DurableFileOps.deleteRecursively(federation.dataDirectory("fra"));
+        federation.member("fra").delete("orders-data");
+        await().until(() -> !federation.member("fra").listGroups().isEmpty());
+        assertThat(federation.member("fra").listGroups().getFirst().spec().rollback()).isEmpty();
+    }
+
+    @Test
+    void anAlteredBackupIsRefusedReportedAndReplaced() throws Exception {
+        awaitListed(1);
+        for (S3Object object :
+                server.client()
+                        .listObjectsV2(request ->
+                                request.bucket(access.s3().bucket())
+                                        .prefix("prod/eu/data/volumes/"))
+                        .contents()) {
+            server.client()
+                    .putObject(
+                            request -> request.bucket(access.s3().bucket()).key(object.key()),
+                            RequestBody.fromString("altered"));
+        }
+        Files.writeString(journal("fra"), "newer");
+
+        assertThat(run("'type': 'Restore', " + LATEST).reason()).isEqualTo("BackupDamaged");
+        assertThat(journal("fra")).hasContent("newer");
+        assertThat(run("'type': 'Verify'").message()).contains("is damaged", "was altered");
+
+        awaitStatus(federation, status -> status.lastBackupVerification().isPresent());
+        awaitBackedUp("Stored");
+        assertThat(federation.events())
+                .anyMatch(event -> event.startsWith("BackupDamaged: the backup of"));
+    }
+
+    @Test
+    void replicationGoesOnWhileTheBucketIsGone() throws Exception {
+        federation.editPolicy(spec ->
+                spec.withObject("/backup")
+                        .put("interval", "1s")
+                        .put("verifyInterval", "2s")
+                        .putObject("retention")
+                        .put("latest", 2));
+        awaitStatus(federation, status -> status.lastBackupVerification().isPresent());
+        server.kill();
+        try {
+            awaitBackedUp("BucketUnreachable");
+            Instant gone = federation.now();
+            awaitStatus(
+                    federation,
+                    status ->
+                            status.phase().equals("Protected")
+                                    && status.replicas()
+                                            .getFirst()
+                                            .cutTime()
+                                            .orElseThrow()
+                                            .isAfter(gone));
+        } finally {
+            server.start();
+        }
+        Instant back = federation.now();
+        awaitStatus(federation, status -> status.lastBackup().orElseThrow().isAfter(back));
+        awaitListed(2);
+    }
+
+    @Test
+    void anotherKeyOrFederationGetsOneConditionAndWritesNothing(@TempDir Path root)
+            throws Exception {
+        federation.putLocation(
+                new BucketAccess(access.s3(), SeaweedFs.USER, SeaweedFs.PASSWORD, "x".repeat(32)),
+                "first");
+        awaitBackedUp("WrongKey");
+        await().until(() -> federation.member("fra").secrets().isEmpty());
+        federation.putLocation(access, "first");
+        awaitBackedUp("Stored");
+
+        try (var other = new ReplicationTestbed(root, "fra", "lon")) {
+            Files.writeString(
+                    other.member("fra")
+                            .createClaimDirectory(ReplicationTestbed.CLAIM)
+                            .resolve("journal"),
+                    "other");
+            other.protect("fra", "fra");
+            other.putLocation(access, "first");
+            other.editPolicy(spec -> spec.putObject("backup").put("location", "first"));
+            awaitStatus(
+                    other,
+                    status ->
+                            status.hasReason("PrefixInUse") && status.phase().equals("Protected"));
+            assertThat(other.member("fra").secrets()).isEmpty();
+
+            other.editSpec(
+                    BackupLocation.key("first"),
+                    spec -> spec.put("readOnly", true).remove("controlCluster"));
+            await().until(() -> !other.backups().isEmpty());
+            other.editPolicy(spec -> spec.remove("backup"));
+            other.request("unnamed", "'type': 'Restore', " + LATEST);
+            assertThat(awaitEnd(other, "unnamed").reason()).isEqualTo("NoRestorePoint");
+            other.request(
+                    "copy", "'type': 'Restore', " + LATEST.replace("{", "{'location': 'first', "));
+            assertThat(awaitEnd(other, "copy").reason()).isEqualTo("Completed");
+            assertThat(
+                            other.member("fra")
+                                    .createClaimDirectory(ReplicationTestbed.CLAIM)
+                                    .resolve("journal"))
+                    .hasContent("good");
+        }
+        awaitListed(1);
+    }
+
+    private RecoveryOperation.Status run(String fields) {
+        String name = "operation-" + ++count;
+        federation.request(name, fields);
+        return awaitEnd(federation, name);
+    }
+
+    private void awaitBackedUp(String reason) {
+        awaitStatus(
+                federation,
+                status ->
+                        Condition.find(status.conditions(), "BackedUp")
+                                .filter(found -> found.reason().equals(reason))
+                                .isPresent());
+    }
+
+    private void awaitListed(int backups) {
+        await().atMost(Duration.ofSeconds(20))
+                .untilAsserted(() ->
+                        assertThat(federation.backups())
+                                .flatMap(backup -> backup.status().points())
+                                .hasSize(backups));
+    }
+
+    private Path journal(String member) {
+        return federation
+                .member(member)
+                .createClaimDirectory(ReplicationTestbed.CLAIM)
+                .resolve("journal");
+    }
+}
