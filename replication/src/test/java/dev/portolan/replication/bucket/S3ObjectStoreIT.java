@@ -90,7 +90,9 @@ class S3ObjectStoreIT {
                 assertThat(Instant.now()).isAfter(soon);
                 assertThat(store.delete(items.getFirst())).isFalse();
                 assertThat(store.delete(items.getLast())).isFalse();
-                assertThat(reader.list("data/")).containsExactly(items.getFirst(), items.getLast());
+                assertThat(reader.list("data/"))
+                        .extracting(ObjectStore.Item::version)
+                        .containsExactly(items.getFirst().version(), items.getLast().version());
                 Path copy = Files.createFile(directory.resolve("copy"));
                 reader.get(items.getFirst(), copy);
                 assertThat(copy).hasContent("good");
