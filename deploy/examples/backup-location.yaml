@@ -8,7 +8,7 @@ spec:
     endpoint: https://s3.example.com
     bucket: backups
     prefix: production
-    objectLock: {duration: 7d}
+    # objectLock: {duration: 7d}
   secretName: offsite
   controlCluster: {interval: 15m}
 ---

@@ -102,6 +102,7 @@ record MemberCleanup(ClusterClient cluster, String federationUid, Consumer<Strin
      */
     void uninstall() throws InterruptedException {
         new CoreDnsForwarding(cluster).restore();
+        VolumeAgentRemoval.deleteBackupCredentials(cluster);
         List.of(
                         AgentObjects.HEARTBEAT,
                         AgentObjects.REPORT,

@@ -210,6 +210,7 @@ public final class MemberJoin {
                 .reversed()
                 .forEach(object -> cluster.delete(ClusterClient.keyOf(object)));
         cluster.delete(VolumeCertificates.MEMBER_SECRET);
+        VolumeAgentRemoval.deleteBackupCredentials(cluster);
         progress.accept("removed the volume agent");
     }
 

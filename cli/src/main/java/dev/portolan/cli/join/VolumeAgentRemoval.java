@@ -7,7 +7,9 @@ import dev.portolan.cli.recovery.RecoveryClient;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.volume.BackupCredentials;
 import dev.portolan.model.volume.MemberHoldings;
 import dev.portolan.model.volume.RetainedCopy;
 import dev.portolan.model.volume.VolumeGroup;
@@ -71,6 +73,15 @@ public record VolumeAgentRemoval(
                             + ". Nothing was changed.");
         }
         progress.accept(held);
+    }
+
+    /** Deletes the Secrets with which the member's agents reach buckets. */
+    static void deleteBackupCredentials(ClusterClient cluster) {
+        for (Document secret :
+                cluster.connection()
+                        .list(ResourceType.SECRETS, Namespace.SYSTEM, BackupCredentials.LABELS)) {
+            cluster.delete(new ResourceKey(ResourceType.SECRETS, Namespace.SYSTEM, secret.name()));
+        }
     }
 
     private static <T> List<T> list(

@@ -13,6 +13,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
 import java.util.Base64;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -23,6 +24,10 @@ import java.util.Optional;
  * @param source the access for the backup that is being restored
  */
 public record BackupCredentials(Optional<BucketAccess> target, Optional<BucketAccess> source) {
+    /** The label of these Secrets. */
+    public static final Map<String, String> LABELS =
+            Map.of("portolan.dev/backup-credentials", "true");
+
     private static final String FIELD = "credentials.json";
 
     public static ResourceKey secretKey(GroupName group) {
@@ -44,6 +49,7 @@ public record BackupCredentials(Optional<BucketAccess> target, Optional<BucketAc
 
     public Document toSecret(GroupName group) {
         ObjectNode secret = ObjectSkeleton.of("v1", "Secret", secretKey(group));
+        secret.withObject("/metadata").set("labels", Json.tree(LABELS));
         secret.putObject("data").put(FIELD, Base64.getEncoder().encodeToString(json()));
         return Document.wrap(secret);
     }
