@@ -117,7 +117,7 @@ class GenerationBackupTest {
             flipped[flipped.length - 1] ^= 1;
             byte[] other =
                     intact.values().stream()
-                            .filter(bytes -> bytes != object.getValue())
+                            .filter(bytes -> !Arrays.equals(bytes, object.getValue()))
                             .findFirst()
                             .orElseThrow();
             for (byte[] damaged :
