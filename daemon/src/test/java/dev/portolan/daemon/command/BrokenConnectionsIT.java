@@ -57,6 +57,7 @@ class BrokenConnectionsIT {
             dr fetch              | db --member-kubeconfig CONFIG    | READS
             dr plan               | db                               | READS
             dr retained           |                                  | READS
+            dr backups            |                                  | READS
             dr status             |                                  | READS
             encryption remove-key | DIR/keys KEY                     | READS
             encryption status     |                                  | READS
@@ -73,6 +74,8 @@ class BrokenConnectionsIT {
             what-if scale         | deployment/web 2                 | READS
             adopt                 | shop --from a --member-kubeconfig CONFIG | WRITES_LATER
             dr discard            | db --yes                         | WRITES_LATER
+            dr backup             | db                               | WRITES_LATER
+            dr verify             | db                               | WRITES_LATER
             dr drill              | db --yes                         | WRITES_LATER
             dr failback           | db --yes                         | WRITES_LATER
             dr failover           | db --yes                         | WRITES_LATER

@@ -57,6 +57,7 @@ class CommandConventionsTest {
                         "dr fetch",
                         "dr plan",
                         "dr retained",
+                        "dr backups",
                         "dr status",
                         "encryption add-key",
                         "encryption remove-key",
