@@ -113,7 +113,7 @@ public final class BucketSuite implements BenchmarkSuite {
     private static List<Step> round(int mebibytes) throws IOException, InterruptedException {
         try (var scratch = ScratchDirectory.create("portolan-bench-bucket");
                 var contest = new Contest(scratch.path())) {
-            List<Path> files = VolumesSuite.fill(contest.volume, FILES, mebibytes / FILES << 20);
+            List<Path> files = VolumesSuite.fill(contest.volume, FILES, (mebibytes / FILES) << 20);
             Step first = contest.backUp();
             Step restore = contest.restore();
             var _ = VolumesSuite.changeOnePercent(files);
