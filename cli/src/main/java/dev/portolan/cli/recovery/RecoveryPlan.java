@@ -48,6 +48,26 @@ public record RecoveryPlan(RecoveryOperation.Type type, List<Move> moves) {
             Optional<Instant> lostAfter,
             String problem,
             Optional<RestorePoint.Choice> backup) {
+        private static Move of(
+                int wave,
+                ProtectedApplication application,
+                Optional<ClusterName> to,
+                Optional<Instant> lostAfter,
+                String problem,
+                Optional<RestorePoint.Choice> backup) {
+            return new Move(
+                    wave,
+                    application.namespace(),
+                    application.name(),
+                    application.dependencies(),
+                    application.status().primary(),
+                    to,
+                    application.status().epoch(),
+                    lostAfter,
+                    problem,
+                    backup);
+        }
+
         String qualifiedName() {
             return namespace + "/" + application;
         }
@@ -125,14 +145,10 @@ public record RecoveryPlan(RecoveryOperation.Type type, List<Move> moves) {
                     } catch (IllegalArgumentException e) {
                         problem = String.valueOf(e.getMessage());
                     }
-                    return new Move(
+                    return Move.of(
                             wave,
-                            application.namespace(),
-                            application.name(),
-                            application.dependencies(),
-                            status.primary(),
+                            application,
                             Optional.of(target),
-                            status.epoch(),
                             oldest,
                             problem,
                             Optional.of(
@@ -194,17 +210,7 @@ public record RecoveryPlan(RecoveryOperation.Type type, List<Move> moves) {
             problem =
                     "the primary is not ready, so it cannot hand over; use `portolan dr failover`";
         }
-        return new Move(
-                wave,
-                application.namespace(),
-                application.name(),
-                application.dependencies(),
-                status.primary(),
-                to,
-                status.epoch(),
-                lostAfter,
-                problem,
-                Optional.empty());
+        return Move.of(wave, application, to, lostAfter, problem, Optional.empty());
     }
 
     private static Optional<Instant> snapshotTime(

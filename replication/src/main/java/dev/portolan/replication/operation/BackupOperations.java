@@ -30,6 +30,9 @@ public final class BackupOperations {
                 .filter(update -> !update.status().equals(update.operation().status()));
     }
 
+    /**
+     * Checks the preconditions again in each step, because a policy or a primary can go meanwhile.
+     */
     private static RecoveryOperation.Status next(
             RecoveryContext context, RecoveryOperation operation) {
         ApplicationView view = context.view();
@@ -69,6 +72,13 @@ public final class BackupOperations {
                     "on " + primary.get() + ", " + noSnapshot.get().message(),
                     now);
         }
+        return follow(view, operation, primary.get(), now);
+    }
+
+    private static RecoveryOperation.Status follow(
+            ApplicationView view, RecoveryOperation operation, ClusterName primary, Instant now) {
+        RecoveryOperation.Status status = operation.status();
+        boolean isBackup = operation.spec().type() == RecoveryOperation.Type.Backup;
         Optional<String> token = BackupTasks.requestOf(operation).map(BackupTask.Request::token);
         List<BackupStatus> answered =
                 view.groups().stream()
@@ -110,7 +120,7 @@ public final class BackupOperations {
         return status.withStartTime(status.startTime().or(() -> Optional.of(now)))
                 .running(
                         "Started",
-                        primary.get()
+                        primary
                                 + (isBackup
                                         ? " is taking and uploading a snapshot"
                                         : " is reading the newest backup back"),

@@ -155,6 +155,17 @@ final class RestoreProgress {
         if (!pending.isEmpty()) {
             return followPreparation(view, status, application, pending, now);
         }
+        return followGranted(context, status, application, decisions);
+    }
+
+    /** Follows the steps after every group has its grant. */
+    private static RecoveryOperation.Status followGranted(
+            RecoveryContext context,
+            RecoveryOperation.Status status,
+            ProtectedApplication.Status application,
+            List<GroupDecision> decisions) {
+        ApplicationView view = context.view();
+        Instant now = context.now().wall();
         Optional<Recovery> recovery =
                 application
                         .lastRecovery()
