@@ -24,3 +24,7 @@ skipDns: false
 operators: false
 # true: installs the volume agent, a privileged DaemonSet for disaster recovery.
 volumes: false
+# The kubelet's --root-dir on the nodes, if it is not /var/lib/kubelet.
+kubeletDir: ""
+# A hardware watchdog on the nodes, such as /dev/watchdog. It resets a node whose protected pods could otherwise outlive their lease.
+watchdogDevice: ""

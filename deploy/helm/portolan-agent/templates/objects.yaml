@@ -14,6 +14,9 @@ and AgentChartIT checks that both give the same objects.
 {{- $files := list "access" "agent" }}
 {{- $member := printf "--member=%s" .Values.member }}
 {{- $arguments := dict "Deployment" (list $member) "DaemonSet" (list $member (printf "--image=%s" .Values.image)) }}
+{{- with .Values.kubeletDir }}
+  {{- $_ := set $arguments "DaemonSet" (append $arguments.DaemonSet (printf "--kubelet-dir=%s" .)) }}
+{{- end }}
 {{- if eq .Values.mode "Pull" }}
   {{- $files = append $files "pull" }}
   {{- range .Values.controlNodes }}
@@ -49,6 +52,8 @@ data:
   resolvers: {{ join "\n" .Values.resolvers | quote }}
   skip-dns: {{ quote .Values.skipDns }}
   operators: {{ .Values.operators | default false | quote }}
+  kubelet-dir: {{ .Values.kubeletDir | default "" | quote }}
+  watchdog-device: {{ .Values.watchdogDevice | default "" | quote }}
 
 {{- range $files }}
   {{- range splitList "\n---\n" ($.Files.Get (printf "generated/%s.yaml" .)) }}
@@ -57,6 +62,9 @@ data:
         {{- $container := first $object.spec.template.spec.containers }}
         {{- $_ := set $container "image" $.Values.image }}
         {{- $_ := set $container "args" (concat $container.args .) }}
+        {{- if and $.Values.watchdogDevice (eq $object.kind "DaemonSet") }}
+          {{- $_ := set $container "env" (append $container.env (dict "name" "WATCHDOG_DEVICE" "value" $.Values.watchdogDevice)) }}
+        {{- end }}
         {{- range $.Values.pullSecrets }}
           {{- $pod := $object.spec.template.spec }}
           {{- $_ := set $pod "imagePullSecrets" (append ($pod.imagePullSecrets | default list) (dict "name" .)) }}

@@ -10,6 +10,9 @@
 // During the pause, the watchdog keeps those with the prefix frozen. At the deadline it renames the file to *.expired, kills
 // every process in the others, and deletes the file once they are empty.
 //
+// If WATCHDOG_DEVICE names a hardware watchdog, that resets the node before the earliest deadline unless this process lives.
+// DIR/device.error exists while that does not work.
+//
 // This is a static C program because it has to outlive the agent's container, and must not wait for a disk or a collector.
 #define _GNU_SOURCE
 #include <dirent.h>
@@ -17,6 +20,7 @@
 #include <fcntl.h>
 #include <glob.h>
 #include <limits.h>
+#include <linux/watchdog.h>
 #include <sched.h>
 #include <signal.h>
 #include <stdbool.h>
@@ -24,6 +28,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
@@ -33,6 +38,16 @@
 // A process ignores this signal by default, so it is harmless if it reaches the wrong process, or a gate that is still starting.
 #define ADMIT_SIGNAL SIGURG
 #define TICK_MICROS 50000
+#define NEVER LLONG_MAX
+#define MAX_DEVICE_SECONDS 60
+#define DEVICE_PING_MILLIS 500
+// With less time left, a device that cannot reset so soon is no error: the pods are killed early.
+#define MAX_EARLY_MILLIS 6000
+
+// The earliest deadline of a lease with pods, as of this tick.
+static long long earliest;
+// Leases up to this deadline count as due, because the device could not guard them.
+static long long unguarded;
 
 static void fail(const char *action) {
     fprintf(stderr, "fence: cannot %s: %s\n", action, strerror(errno));
@@ -111,6 +126,10 @@ static long long boot_millis(void) {
     return now.tv_sec * 1000LL + now.tv_nsec / 1000000;
 }
 
+static int one(const char *cgroup) {
+    return 1;
+}
+
 // Renames a lease that is due or unreadable. If the agent has just renewed it, its pods are killed needlessly, which is safe.
 static void expire_if_due(const char *lease) {
     long long deadline = 0, pause = 0;
@@ -118,7 +137,10 @@ static void expire_if_due(const char *lease) {
     if (file == NULL && errno == ENOENT) return;
     if (file != NULL) {
         if (fscanf(file, "%lld %lld", &deadline, &pause) != 2) deadline = 0;
+        if (deadline <= unguarded) deadline = 0;
         if (boot_millis() >= pause) for_each_cgroup(file, "pause ", freeze_cgroup);
+        rewind(file);
+        if (boot_millis() < deadline && deadline < earliest && for_each_cgroup(file, "", one) > 0) earliest = deadline;
         fclose(file);
     }
     char expired[PATH_MAX];
@@ -141,6 +163,66 @@ static void for_each(const char *pattern, void (*action)(const char *)) {
     globfree(&files);
 }
 
+// --- The hardware watchdog (Documentation/watchdog/watchdog-api.rst in Linux) ---
+
+static const char *device_path;
+static int device = -1;
+
+static void report_device(const char *action) {
+    FILE *file = fopen("device.error.draft", "we");
+    if (file == NULL) return;
+    fprintf(file, "cannot %s %s: %s", action, device_path, strerror(errno));
+    fclose(file);
+    rename("device.error.draft", "device.error");
+}
+
+// Stops the timer. A device with `nowayout` refuses that, and stays open.
+static void stop_device(void) {
+    int option = WDIOS_DISABLECARD;
+    if (device < 0 || (ioctl(device, WDIOC_SETOPTIONS, &option) != 0 && errno != ENOTTY)) return;
+    close(device);
+    device = -1;
+}
+
+// Restarts the timer with at most this timeout. Devices have their own limits, and may round up.
+static bool set_device(int seconds) {
+    for (int wanted = seconds; wanted > 0; wanted /= 2) {
+        int actual = wanted;
+        if (ioctl(device, WDIOC_SETTIMEOUT, &actual) != 0) continue;
+        if (actual <= seconds) return true;
+        errno = ERANGE;
+    }
+    return false;
+}
+
+// The timeout is half of the time that is left, because Linux restarts the timer once more when this process dies.
+static void guard_with_device(void) {
+    static long long pinged, timeout;
+    long long now = boot_millis(), left = earliest - now, seconds = (left - DEVICE_PING_MILLIS) / 2000;
+    if (seconds > MAX_DEVICE_SECONDS) seconds = MAX_DEVICE_SECONDS;
+    if (seconds == timeout && now - pinged < DEVICE_PING_MILLIS) return;
+    pinged = now;
+    timeout = seconds;
+    if (earliest == NEVER) {
+        stop_device();
+    } else if (device < 0 && (device = open(device_path, O_WRONLY | O_CLOEXEC)) < 0) {
+        report_device("open");
+        return;
+    }
+    if (device < 0 || set_device(seconds)) {
+        unlink("device.error");
+        return;
+    }
+    if (left < MAX_EARLY_MILLIS) {
+        unguarded = earliest;
+    } else {
+        report_device("set half of the lease as the timeout of");
+    }
+    ioctl(device, WDIOC_KEEPALIVE, NULL);
+}
+
+// --- The watchdog's process ---
+
 // Joins the root of a cgroup hierarchy. A nested root of cgroup v2, as in kind, takes no processes, so a child is used there.
 static void leave_cgroup(const char *root) {
     if (write_text(root, "cgroup.procs", "0")) return;
@@ -151,6 +233,12 @@ static void leave_cgroup(const char *root) {
 
 // Leaves the agent's container, so that the container runtime does not kill the watchdog with it.
 static void move_to_node(void) {
+    // A container with a cgroup namespace of its own may not leave it, if the node has cgroup v2 and systemd.
+    int cgroups = open("/proc/1/ns/cgroup", O_RDONLY | O_CLOEXEC);
+    if (cgroups >= 0) {
+        setns(cgroups, CLONE_NEWCGROUP);
+        close(cgroups);
+    }
     int mounts = open("/proc/1/ns/mnt", O_RDONLY | O_CLOEXEC);
     if (mounts < 0 || setns(mounts, CLONE_NEWNS) != 0) fail("enter the node's mount namespace (the pod must be privileged, with hostPID)");
     close(mounts);
@@ -194,11 +282,17 @@ static int watchdog(const char *directory, bool here) {
         if (errno != EWOULDBLOCK || is_replaced(pid_file)) return 1;
         usleep(TICK_MICROS / 10);
     }
+    device_path = getenv("WATCHDOG_DEVICE");
+    unlink("device.error");
     while (!is_replaced(pid_file)) {
+        earliest = NEVER;
         for_each("*.lease", expire_if_due);
         for_each("*.expired", kill_pods);
+        unguarded = 0;
+        if (device_path != NULL) guard_with_device();
         usleep(TICK_MICROS);
     }
+    stop_device();
     return 0;
 }
 

@@ -7,7 +7,7 @@ import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.volume.CsiAddons;
+import dev.portolan.model.volume.ExternalStorage;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.VolumeGroup;
 
@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 
 /**
  * An admission check that keeps a protected workload within what its protection supports. Further
- * pods would wait at their gate for ever, and the csi-addons engine stops a workload by scaling it
- * to zero.
+ * pods would wait at their gate for ever, and an engine for external storage stops a workload by
+ * scaling it to zero.
  *
  * <p>A write is denied only for a problem that it adds, so an existing one can be resolved step by
  * step. The scale subresource, and thus every federated autoscaler and schedule, passes this check
@@ -31,8 +31,8 @@ import java.util.stream.Stream;
  */
 final class ProtectedWorkloadCheck implements AdmissionCheck {
     private static final String WHEN_SCALED =
-            "the csi-addons engine scales %s to zero for a move, so whenScaled: Delete would delete"
-                    + " its claims; use Retain";
+            "a move on mirrored or shared storage scales %s to zero, so whenScaled: Delete would"
+                    + " delete its claims; use Retain";
 
     /** An application, and its workload as it is or would be stored. */
     private record Protection(
@@ -85,14 +85,15 @@ final class ProtectedWorkloadCheck implements AdmissionCheck {
                     .equals("Delete");
         }
 
-        /** Returns true if the csi-addons engine is in use, or selected. */
+        /** Returns true if an engine for external storage is in use, or selected. */
         boolean isMirrored() {
             return application.status().conditions().stream()
-                            .anyMatch(condition -> condition.type().equals(CsiAddons.SUSPENDED))
+                            .anyMatch(
+                                    condition -> condition.type().equals(ExternalStorage.SUSPENDED))
                     || objects.list(ResourceType.REPLICATION_POLICIES, Namespace.NONE).stream()
                             .anyMatch(policy ->
                                     policy.name().equals(application.spec().policyRef())
-                                            && policy.has("spec", "csiAddons"));
+                                            && engineField(policy).isPresent());
         }
 
         /** Returns true if the last pod has no volume group yet, each of which has a Lease. */
@@ -125,8 +126,9 @@ final class ProtectedWorkloadCheck implements AdmissionCheck {
                     whenScaledConflicts(
                             input, read(input.object()), Protection::isMirrored, "spec.workload");
         } else if (input.hasType(ResourceType.REPLICATION_POLICIES)
-                && input.object().has("spec", "csiAddons")
-                && !input.keeps("spec", "csiAddons")) {
+                && engineField(input.object())
+                        .filter(field -> !input.keeps("spec", field))
+                        .isPresent()) {
             // An application that has a primary keeps its engine.
             String policy = input.object().name();
             causes =
@@ -135,7 +137,7 @@ final class ProtectedWorkloadCheck implements AdmissionCheck {
                             applications(input)
                                     .filter(each -> each.spec().policyRef().equals(policy)),
                             found -> found.application().status().primary().isEmpty(),
-                            "spec.csiAddons");
+                            "spec." + engineField(input.object()).orElseThrow());
         }
         return causes.findFirst().map(Review::denied).orElse(Review.ALLOWED);
     }
@@ -163,7 +165,7 @@ final class ProtectedWorkloadCheck implements AdmissionCheck {
             return Optional.of(
                     StatusCause.forbidden(
                             "spec.replicas",
-                            "the mirrored volumes of ProtectedApplication %s are moving, and a new pod would keep it down; scale up after the move"
+                            "the volumes of ProtectedApplication %s are moving, and a new pod would keep it down; scale up after the move"
                                     .formatted(application.name())));
         }
         return next.excess(next.replicas())
@@ -236,5 +238,11 @@ final class ProtectedWorkloadCheck implements AdmissionCheck {
     /** Skips an invalid application, which {@link ModelDecodingCheck} reports. */
     private static Stream<ProtectedApplication> read(Document object) {
         return ObjectFields.tryRead(object, ProtectedApplication::read).stream();
+    }
+
+    private static Optional<String> engineField(Document policy) {
+        return Stream.of("csiAddons", "sharedStorage")
+                .filter(field -> policy.has("spec", field))
+                .findFirst();
     }
 }

@@ -74,15 +74,23 @@ final class LabFederation implements AutoCloseable {
         return federation;
     }
 
-    /** Retries assertions once a second, for at most two minutes. */
+    /**
+     * Retries assertions once a second, for at most two minutes, or eight with an emulated node.
+     */
     static void eventually(ThrowingRunnable assertions) {
         eventually(Duration.ZERO, assertions);
     }
 
     /** Retries assertions for two minutes longer than a delay that Portolan keeps on purpose. */
     static void eventually(Duration delay, ThrowingRunnable assertions) {
+        boolean emulated =
+                MEMBERS.stream()
+                        .anyMatch(name ->
+                                Files.exists(
+                                        LabLayout.clusterDirectory(name)
+                                                .resolve(name + "-2/guest")));
         Awaitility.await()
-                .atMost(EVENTUALLY_TIMEOUT.plus(delay))
+                .atMost(EVENTUALLY_TIMEOUT.multipliedBy(emulated ? 4 : 1).plus(delay))
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofSeconds(1))
                 .untilAsserted(assertions);
@@ -255,7 +263,7 @@ final class LabFederation implements AutoCloseable {
         return CommandResult.run(command, "");
     }
 
-    private static String read(Path file) {
+    static String read(Path file) {
         try {
             return Files.readString(file);
         } catch (IOException e) {

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -23,7 +24,19 @@ final class ProtectedPostgres implements AutoCloseable {
     private static final String APPLICATION = "protectedapplication/postgres";
     private static final String POD = "pod/postgres-0";
 
+    /** An edit that starts the database on alpha, and leaves out gamma. */
+    static final Map.Entry<String, String> ON_ALPHA_OR_BETA =
+            Map.entry(
+                    "replicas: {mode: Divide, division: Pack}",
+                    """
+                    replicas: {mode: Divide, division: Pack}
+                      clusterGroups:
+                        - {name: first, clusterAffinity: {clusterNames: [alpha]}}
+                        - {name: second, clusterAffinity: {clusterNames: [beta]}}
+                    """);
+
     private final LabFederation federation;
+    private final Map<String, String> edits;
     private final TestNamespace namespace;
     private final CommitLog commits;
     private final List<String> primaries = new ArrayList<>();
@@ -44,13 +57,29 @@ final class ProtectedPostgres implements AutoCloseable {
             long reportedLossSeconds) {}
 
     ProtectedPostgres(LabFederation federation) {
+        this(federation, Map.of());
+    }
+
+    /**
+     * @param edits replacements for text in the examples' manifests
+     */
+    ProtectedPostgres(LabFederation federation, Map<String, String> edits) {
         this.federation = federation;
+        this.edits = edits;
         namespace = TestNamespace.create(federation, "postgres");
         commits = new CommitLog(namespace.name());
     }
 
     /** Starts the database and its clients, and then adds the protection. */
     void start() {
+        start(() -> {});
+    }
+
+    /**
+     * Like {@link #start()}, with a step that follows the installation of the volume agents and the
+     * clients.
+     */
+    void start(Runnable prepareMembers) {
         String image =
                 CommandResult.run(List.of(LabFederation.ROOT + "/scripts/postgres-image"), "")
                         .success();
@@ -67,7 +96,8 @@ final class ProtectedPostgres implements AutoCloseable {
                                     "-f",
                                     "src/test/resources/dev/portolan/chaos/e2e/commit-client.yaml"));
         });
-        control().run("apply", "-f", EXAMPLES.resolve("postgres.yaml").toString());
+        prepareMembers.run();
+        applyExample("postgres.yaml", edits);
         eventually(() ->
                 assertThat(control().field("statefulset/postgres", "{.status.readyReplicas}"))
                         .isEqualTo("1"));
@@ -82,8 +112,21 @@ final class ProtectedPostgres implements AutoCloseable {
     }
 
     void protect() {
-        control().run("apply", "-f", EXAMPLES.resolve("postgres-protection.yaml").toString());
+        protect(edits);
+    }
+
+    /** Adds the protection with other replacements in its manifest. */
+    void protect(Map<String, String> replacements) {
+        applyExample("postgres-protection.yaml", replacements);
         awaitProtected();
+    }
+
+    private void applyExample(String file, Map<String, String> replacements) {
+        String manifests = LabFederation.read(EXAMPLES.resolve(file));
+        for (var replacement : replacements.entrySet()) {
+            manifests = manifests.replace(replacement.getKey(), replacement.getValue());
+        }
+        control().apply(manifests);
     }
 
     /**
@@ -164,6 +207,27 @@ final class ProtectedPostgres implements AutoCloseable {
         return commits.firstAfter(primary(), time).orElseThrow();
     }
 
+    /** Takes the primary away until another has taken over, and waits for its return. */
+    Recovery failOver(MemberFault fault) {
+        return failOver(fault, () -> {});
+    }
+
+    /** Like {@link #failOver(MemberFault)}, with a step that follows the fault. */
+    Recovery failOver(MemberFault fault, Runnable next) {
+        String lost = primary();
+        Instant faultTime = Instant.now();
+        Recovery recovery;
+        fault.inject(federation, lost);
+        try {
+            next.run();
+            recovery = awaitRecovery(faultTime);
+        } finally {
+            fault.repair(federation, lost);
+        }
+        awaitReturnOf(lost);
+        return recovery;
+    }
+
     /** Waits for another primary, and checks its data, its DNS name and the reported loss. */
     Recovery awaitRecovery(Instant faultTime) {
         String from = primary();
@@ -242,6 +306,33 @@ final class ProtectedPostgres implements AutoCloseable {
 
     String sql(String statement) {
         return onPrimary().run("exec", POD, "-c", "postgres", "--", "psql", "-Atc", statement);
+    }
+
+    /** Drops a table, and gets it back from a snapshot that was taken before. */
+    void dropAndRestoreATable() {
+        patchPolicy("{\"retention\": {\"latest\": 50}}");
+        sql("create table precious as select 42 as answer");
+        Instant created = Instant.now();
+        eventually(() ->
+                assertThat(Instant.parse(status("restorePoints.default[0].time")))
+                        .isAfter(created));
+        Instant beforeDrop = Instant.now();
+        sql("drop table precious");
+
+        System.out.println(dr("restore", "--as-of", beforeDrop.toString(), "--yes").success());
+
+        awaitCommitAfter(Instant.now());
+        assertThat(sql("select answer from precious")).isEqualTo("42");
+        assertRestoreReportsItsLoss();
+    }
+
+    void patchPolicy(String spec) {
+        control()
+                .run(
+                        "patch",
+                        "replicationpolicy/ten-seconds",
+                        "--type=merge",
+                        "--patch={\"spec\": " + spec + "}");
     }
 
     /** Accepts the loss of a restore, after checking that the reported bounds cover it. */

@@ -199,7 +199,7 @@ class VolumeFailoverIT {
     @Test
     @Tag("long")
     void anEnforcedRpoPausesTheDatabaseAndBoundsTheLossOfAPartition() {
-        patchPolicy(
+        postgres.patchPolicy(
                 "{\"enforceRpo\": true, \"rpo\": \"5s\", \"fencing\": {\"leaseTtl\": \"30s\"}}");
         try {
             awaitWritesPaused("False");
@@ -219,7 +219,7 @@ class VolumeFailoverIT {
             assertThat(verifyFailover(MemberFault.PARTITION_WITHOUT_AGENTS).reportedLossSeconds())
                     .isEqualTo(5);
         } finally {
-            patchPolicy(
+            postgres.patchPolicy(
                     "{\"enforceRpo\": false, \"rpo\": \"10s\", \"fencing\": {\"leaseTtl\":"
                             + " \"8s\"}}");
         }
@@ -229,15 +229,6 @@ class VolumeFailoverIT {
         eventually(() ->
                 assertThat(postgres.status("conditions[?(@.type=='WritesPaused')].status"))
                         .isEqualTo(status));
-    }
-
-    private void patchPolicy(String spec) {
-        postgres.control()
-                .run(
-                        "patch",
-                        "replicationpolicy/ten-seconds",
-                        "--type=merge",
-                        "--patch={\"spec\": " + spec + "}");
     }
 
     @Order(4)
@@ -279,22 +270,8 @@ class VolumeFailoverIT {
     @Test
     @Tag("long")
     void restoresADroppedTableAndFetchesWhatTheRestoreReplaced(@TempDir Path directory) {
-        patchPolicy("{\"retention\": {\"latest\": 50}}");
-        postgres.sql("create table precious as select 42 as answer");
-        Instant created = Instant.now();
-        eventually(() ->
-                assertThat(Instant.parse(postgres.status("restorePoints.default[0].time")))
-                        .isAfter(created));
-        Instant beforeDrop = Instant.now();
-        postgres.sql("drop table precious");
         String epoch = postgres.status("epoch");
-
-        System.out.println(
-                postgres.dr("restore", "--as-of", beforeDrop.toString(), "--yes").success());
-
-        postgres.awaitCommitAfter(Instant.now());
-        assertThat(postgres.sql("select answer from precious")).isEqualTo("42");
-        postgres.assertRestoreReportsItsLoss();
+        postgres.dropAndRestoreATable();
 
         System.out.println(
                 postgres.dr(

@@ -42,7 +42,9 @@ record AgentChart(MemberInstallation installation, boolean volumes) {
         installation.chosenResolvers().forEach(root.putArray("resolvers")::add);
         root.put("skipDns", installation.skipDns())
                 .put("operators", installation.operators())
-                .put("volumes", volumes);
+                .put("volumes", volumes)
+                .put("kubeletDir", installation.kubeletDirectory())
+                .put("watchdogDevice", installation.watchdogDevice());
         return Document.wrap(root);
     }
 

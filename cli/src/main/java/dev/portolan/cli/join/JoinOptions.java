@@ -121,6 +121,23 @@ public final class JoinOptions {
     Optional<Boolean> volumes = Optional.empty();
 
     @Option(
+            names = "--kubelet-dir",
+            paramLabel = "DIR",
+            description =
+                    "The kubelet's --root-dir on the nodes, for the volume agent (default:"
+                            + " /var/lib/kubelet).")
+    Optional<String> kubeletDirectory = Optional.empty();
+
+    @Option(
+            names = "--watchdog-device",
+            paramLabel = "FILE",
+            description =
+                    "A hardware watchdog on the nodes, such as /dev/watchdog. It resets a node"
+                            + " whose protected pods could otherwise outlive their lease. An empty"
+                            + " value turns that off.")
+    Optional<String> watchdogDevice = Optional.empty();
+
+    @Option(
             names = VolumeAgentRemoval.FLAG,
             description =
                     "With --volumes=false, deletes the member's replicas, retained snapshots and"

@@ -164,7 +164,23 @@ final class JoinPlanner {
                         .orElse(false),
                 options.operators
                         .or(() -> observed.installed().map(MemberInstallation::operators))
-                        .orElse(false));
+                        .orElse(false),
+                nodePath(
+                        "--kubelet-dir",
+                        options.kubeletDirectory,
+                        MemberInstallation::kubeletDirectory),
+                nodePath(
+                        "--watchdog-device",
+                        options.watchdogDevice,
+                        MemberInstallation::watchdogDevice));
+    }
+
+    private String nodePath(
+            String name, Optional<String> option, Function<MemberInstallation, String> installed) {
+        if (option.filter(path -> !path.isEmpty() && !path.startsWith("/")).isPresent()) {
+            throw new ClientException(name + " must be an absolute path, but is " + option.get());
+        }
+        return option.or(() -> observed.installed().map(installed)).orElse("");
     }
 
     /** Returns true if the member gets a volume agent, or has one from an earlier join. */

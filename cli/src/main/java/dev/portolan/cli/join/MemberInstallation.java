@@ -27,6 +27,8 @@ import java.util.stream.Stream;
  * @param chosenResolvers empty if the control nodes answer DNS
  * @param skipDns true if the user configures the cluster DNS
  * @param operators true if the control cluster may write every kind, and grant every permission
+ * @param kubeletDirectory the kubelet's root directory on the nodes; empty for the default
+ * @param watchdogDevice the nodes' hardware watchdog; empty for none
  */
 record MemberInstallation(
         ClusterName member,
@@ -37,7 +39,9 @@ record MemberInstallation(
         String controlAuthority,
         List<String> chosenResolvers,
         boolean skipDns,
-        boolean operators) {
+        boolean operators,
+        String kubeletDirectory,
+        String watchdogDevice) {
     static final ResourceKey KEY =
             new ResourceKey(ResourceType.CONFIG_MAPS, Namespace.SYSTEM, "portolan-member");
 
@@ -78,7 +82,9 @@ record MemberInstallation(
                 configMap.text("data", "control-ca.crt"),
                 configMap.text("data", "resolvers").lines().toList(),
                 Boolean.parseBoolean(configMap.text("data", "skip-dns")),
-                Boolean.parseBoolean(configMap.text("data", "operators")));
+                Boolean.parseBoolean(configMap.text("data", "operators")),
+                configMap.text("data", "kubelet-dir"),
+                configMap.text("data", "watchdog-device"));
     }
 
     Document toConfigMap() {
@@ -94,7 +100,9 @@ record MemberInstallation(
                 .put("control-ca.crt", controlAuthority)
                 .put("resolvers", String.join("\n", chosenResolvers))
                 .put("skip-dns", Boolean.toString(skipDns))
-                .put("operators", Boolean.toString(operators));
+                .put("operators", Boolean.toString(operators))
+                .put("kubelet-dir", kubeletDirectory)
+                .put("watchdog-device", watchdogDevice);
         return Document.wrap(root);
     }
 }

@@ -65,6 +65,9 @@ public final class MemberJoin {
                                                 + " has no namespace kube-system;"
                                                 + " --member-kubeconfig must name a Kubernetes"
                                                 + " cluster"));
+        MemberVersion.requireSupported(
+                cluster.server(),
+                cluster.connection().api().get("version").body().text("gitVersion"));
         var observed =
                 new JoinPlanner.ObservedState(
                         clusterId,

@@ -99,10 +99,7 @@ public final class MemberManifests {
         return volumeAgent().stream()
                 .map(object ->
                         object.kind().equals("DaemonSet")
-                                ? withContainer(
-                                        object,
-                                        installation,
-                                        List.of("--image=" + installation.image()))
+                                ? configuredForVolumes(object, installation)
                                 : object)
                 .map(MemberManifests::labelled)
                 .toList();
@@ -126,6 +123,25 @@ public final class MemberManifests {
                                 .map(node -> "--control=" + node)
                                 .toList()
                         : List.of());
+    }
+
+    private static Document configuredForVolumes(
+            Document daemonSet, MemberInstallation installation) {
+        List<String> options = new ArrayList<>(List.of("--image=" + installation.image()));
+        if (!installation.kubeletDirectory().isEmpty()) {
+            options.add("--kubelet-dir=" + installation.kubeletDirectory());
+        }
+        return withContainer(daemonSet, installation, options)
+                .edit(root -> {
+                    // Both the container's hook and the agent start the watchdog, which reads this
+                    // variable.
+                    if (!installation.watchdogDevice().isEmpty()) {
+                        root.withArray("/spec/template/spec/containers/0/env")
+                                .addObject()
+                                .put("name", "WATCHDOG_DEVICE")
+                                .put("value", installation.watchdogDevice());
+                    }
+                });
     }
 
     private static Document withContainer(

@@ -3,6 +3,7 @@ package dev.portolan.cli.recovery;
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.report.ExplainReport;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.ProtectedApplication;
@@ -10,6 +11,7 @@ import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RecoveryOrder;
 import dev.portolan.model.volume.RestorePoint;
+import dev.portolan.model.volume.SharedStorage;
 import dev.portolan.model.volume.VolumeBackup;
 
 import java.time.Duration;
@@ -33,7 +35,7 @@ public record RecoveryPlan(RecoveryOperation.Type type, List<Move> moves) {
      *
      * @param wave the position in the order, from 1; the moves of one wave run at the same time
      * @param epoch the application's epoch when the plan was made
-     * @param lostAfter for a failover, the time of the target's newest snapshot
+     * @param lostAfter for a failover that loses writes, the time of the target's newest snapshot
      * @param problem the reason why the application cannot move; otherwise empty
      * @param backup the backup from which a failover starts
      */
@@ -63,7 +65,11 @@ public record RecoveryPlan(RecoveryOperation.Type type, List<Move> moves) {
                     application.status().primary(),
                     to,
                     application.status().epoch(),
-                    lostAfter,
+                    lostAfter.filter(_ ->
+                            Condition.find(
+                                            application.status().conditions(),
+                                            SharedStorage.CONDITION)
+                                    .isEmpty()),
                     problem,
                     backup);
         }
@@ -263,6 +269,7 @@ public record RecoveryPlan(RecoveryOperation.Type type, List<Move> moves) {
                     ? "none; it is already there"
                     : "none; the application stops during the handover";
         }
+
         Instant snapshotTime = move.lostAfter().get();
         return "the %s is %d s old: %s"
                 .formatted(

@@ -4,7 +4,7 @@ import com.google.common.collect.Maps;
 
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.report.ExplainReport;
-import dev.portolan.model.volume.CsiAddons;
+import dev.portolan.model.volume.ExternalStorage;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RestorePoint;
@@ -40,7 +40,8 @@ public record RestorePlan(
             ProtectedApplication application,
             Map<String, List<RestorePoint>> available,
             RestorePoint.Choice choice) {
-        Optional<String> refusal = CsiAddons.refusal(application, RecoveryOperation.Type.Restore);
+        Optional<String> refusal =
+                ExternalStorage.refusal(application, RecoveryOperation.Type.Restore);
         if (refusal.isPresent()) {
             throw new ClientException(refusal.get());
         }

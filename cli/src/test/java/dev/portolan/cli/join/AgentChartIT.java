@@ -144,7 +144,9 @@ class AgentChartIT {
                 "first line\nsecond line\n",
                 withOptions ? List.of("192.0.2.7:53", "[fd00::7]:53") : List.of(),
                 withOptions,
-                withOptions);
+                withOptions,
+                withOptions ? "/data/kubelet" : "",
+                withOptions ? "/dev/watchdog" : "");
     }
 
     /** Returns the objects by kind and name, with the same manager in their labels. */

@@ -119,6 +119,12 @@ class JoinPlannerTest {
     }
 
     @Test
+    void rejectsARelativePathOnTheNodes() {
+        assertThatThrownBy(() -> plan("--watchdog-device=watchdog").installation(CONTROL))
+                .hasMessage("--watchdog-device must be an absolute path, but is watchdog");
+    }
+
+    @Test
     void takesAClusterFromAnotherFederationOnlyWithAdopt() {
         installed =
                 Optional.of(
@@ -131,7 +137,9 @@ class JoinPlannerTest {
                                 "old",
                                 List.of("192.0.2.9:1053"),
                                 false,
-                                false));
+                                false,
+                                "",
+                                ""));
 
         assertThatThrownBy(this::plan).hasMessageContaining("another federation");
         assertThat(WorkloadAdoption.isAllowedBy(plan("--adopt").memberCluster())).isTrue();

@@ -7,6 +7,7 @@ import java.util.Optional;
  *
  * @param bytesPerSecond the limit for the transfers to each replica; zero for none
  * @param csiAddons present if the storage mirrors the volumes
+ * @param sharedStorage present if both members reach the same volumes
  * @param skipOwners whether a restore leaves the owners of files to the storage
  */
 public record MoverSettings(
@@ -14,12 +15,24 @@ public record MoverSettings(
         long bytesPerSecond,
         SnapshotMethod snapshotMethod,
         Optional<CsiAddons> csiAddons,
+        Optional<SharedStorage> sharedStorage,
         boolean skipOwners) {
     public static final MoverSettings DEFAULT =
-            new MoverSettings(Retention.DEFAULT, 0, SnapshotMethod.Auto, Optional.empty(), false);
+            new MoverSettings(
+                    Retention.DEFAULT,
+                    0,
+                    SnapshotMethod.Auto,
+                    Optional.empty(),
+                    Optional.empty(),
+                    false);
 
     public MoverSettings {
         retention = retention == null ? Retention.DEFAULT : retention;
         snapshotMethod = snapshotMethod == null ? SnapshotMethod.Auto : snapshotMethod;
+    }
+
+    /** Returns the storage that makes the volumes available, or empty if the agents copy them. */
+    public Optional<ExternalStorage> externalStorage() {
+        return csiAddons.map(ExternalStorage.class::cast).or(() -> sharedStorage);
     }
 }

@@ -37,6 +37,7 @@ public record ReplicationPolicy(String name, Spec spec) {
      * @param bandwidthLimit the bytes per second that each group may send to each copy, such as
      *     {@code 50Mi}
      * @param csiAddons selects the engine for storage that mirrors its own volumes
+     * @param sharedStorage selects the engine for storage that two members reach
      * @param skipOwners whether a restore leaves the owners of files to the storage, for volumes
      *     that refuse {@code chown}
      * @param backup sends snapshots to a bucket too
@@ -55,6 +56,7 @@ public record ReplicationPolicy(String name, Spec spec) {
             Optional<String> bandwidthLimit,
             SnapshotMethod snapshotMethod,
             Optional<CsiAddons> csiAddons,
+            Optional<SharedStorage> sharedStorage,
             boolean skipOwners,
             Optional<BackupRule> backup,
             Optional<String> drillInterval)
@@ -71,10 +73,18 @@ public record ReplicationPolicy(String name, Spec spec) {
                 throw new IllegalArgumentException(
                         "enforceRpo and drillInterval need at least one replica");
             }
-            if (csiAddons.isPresent() && (backup.isPresent() || drillInterval.isPresent())) {
+            if (csiAddons.isPresent() && sharedStorage.isPresent()) {
                 throw new IllegalArgumentException(
-                        "backup and drillInterval need snapshots, so they cannot be combined with"
-                                + " csiAddons");
+                        "csiAddons cannot be combined with sharedStorage; remove one of them");
+            }
+            Optional<String> external =
+                    csiAddons
+                            .map(ExternalStorage::field)
+                            .or(() -> sharedStorage.map(ExternalStorage::field));
+            if (external.isPresent() && (backup.isPresent() || drillInterval.isPresent())) {
+                throw new IllegalArgumentException(
+                        "backup and drillInterval need snapshots, so they cannot be combined with "
+                                + external.get());
             }
             drillInterval.ifPresent(text -> BackupSchedule.parseInterval("drillInterval", text));
             spreadBy = spreadBy.isEmpty() ? "region" : spreadBy;
@@ -90,13 +100,15 @@ public record ReplicationPolicy(String name, Spec spec) {
                 throw new IllegalArgumentException(
                         "bandwidthLimit must be at least 1Ki, but is " + bandwidthLimit.get());
             }
-            if (csiAddons.isPresent() && replicas != 1) {
+            if (external.isPresent() && replicas != 1) {
                 throw new IllegalArgumentException(
-                        "replicas must be 1 with csiAddons, but are " + replicas);
+                        "replicas must be 1 with " + external.get() + ", but are " + replicas);
             }
-            if (enforceRpo && csiAddons.isPresent()) {
+            if (enforceRpo && external.isPresent()) {
                 throw new IllegalArgumentException(
-                        "enforceRpo cannot be combined with csiAddons; remove one of them");
+                        "enforceRpo cannot be combined with "
+                                + external.get()
+                                + "; remove one of them");
             }
             if (enforceRpo && DurationParser.parse(rpo).compareTo(MIN_ENFORCED_RPO) < 0) {
                 throw new IllegalArgumentException(
@@ -107,13 +119,22 @@ public record ReplicationPolicy(String name, Spec spec) {
             }
         }
 
-        @Override
-        public Spec withCsiAddons(Optional<CsiAddons> newCsiAddons) {
-            return with().enforceRpo(enforceRpo && newCsiAddons.isEmpty())
-                    .replicas(newCsiAddons.isPresent() ? 1 : replicas)
-                    .backup(backup.filter(_ -> newCsiAddons.isEmpty()))
-                    .drillInterval(drillInterval.filter(_ -> newCsiAddons.isEmpty()))
-                    .csiAddons(newCsiAddons)
+        /**
+         * Returns the storage that makes the volumes available, or empty if the agents copy them.
+         */
+        public Optional<ExternalStorage> externalStorage() {
+            return moverSettings().externalStorage();
+        }
+
+        /** Returns this policy with another engine, and without the settings that it refuses. */
+        public Spec withEngineOf(MoverSettings mover) {
+            boolean copies = mover.externalStorage().isEmpty();
+            return with().enforceRpo(enforceRpo && copies)
+                    .replicas(copies ? replicas : 1)
+                    .backup(backup.filter(_ -> copies))
+                    .drillInterval(drillInterval.filter(_ -> copies))
+                    .csiAddons(mover.csiAddons())
+                    .sharedStorage(mover.sharedStorage())
                     .build();
         }
 
@@ -123,6 +144,7 @@ public record ReplicationPolicy(String name, Spec spec) {
                     bandwidthLimit.map(limit -> Bytes.parse(limit).value()).orElse(0L),
                     snapshotMethod,
                     csiAddons,
+                    sharedStorage,
                     skipOwners);
         }
 

@@ -5,7 +5,7 @@ import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.volume.CsiAddons;
+import dev.portolan.model.volume.ExternalStorage;
 import dev.portolan.model.volume.ProtectedApplication;
 
 import java.util.HashMap;
@@ -28,7 +28,8 @@ public record VolumeProtection(
      */
     public static Optional<VolumeProtection> of(
             ProtectedApplication.Status status, Map<String, String> substituteClasses) {
-        Optional<Condition> suspended = Condition.find(status.conditions(), CsiAddons.SUSPENDED);
+        Optional<Condition> suspended =
+                Condition.find(status.conditions(), ExternalStorage.SUSPENDED);
         return status.primary()
                 .map(primary ->
                         new VolumeProtection(

@@ -11,7 +11,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.rollout.RolloutSnapshot;
-import dev.portolan.model.volume.CsiAddons;
+import dev.portolan.model.volume.ExternalStorage;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.workload.CustomKind;
 import dev.portolan.model.workload.ReservationAnnotation;
@@ -110,7 +110,7 @@ public record FullDesiredState(
             DesiredObject desired, ProtectedApplication.Status status) {
         Map<ClusterName, Integer> shares = new HashMap<>(desired.shares());
         for (Condition condition : status.conditions()) {
-            if (condition.type().equals(CsiAddons.SUSPENDED)) {
+            if (condition.type().equals(ExternalStorage.SUSPENDED)) {
                 shares.replaceAll((member, replicas) ->
                         !condition.isTrue() && status.primary().equals(Optional.of(member))
                                 ? replicas

@@ -26,6 +26,11 @@ public interface ClaimMounts {
         return Optional.empty();
     }
 
+    /** Returns true if a directory of the node exists. A simulated member has none. */
+    default boolean hasHostDirectory(String path) {
+        return false;
+    }
+
     /**
      * Returns the directories of a group's claims, by claim name.
      *

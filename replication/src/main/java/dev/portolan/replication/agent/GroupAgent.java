@@ -50,7 +50,7 @@ final class GroupAgent {
     private final GroupVolumes volumes;
     private final GroupPods pods;
     private final ReplicationEngine nativeEngine;
-    private final ReplicationEngine csiAddonsEngine;
+    private final ReplicationEngine externalEngine;
     private final StorageSnapshotter storageSnapshotter;
     private final TrialRunner trials;
     private final GenerationReplicator replicator;
@@ -107,7 +107,7 @@ final class GroupAgent {
         trials = new TrialRunner(environment, group, directory);
         nativeEngine =
                 new NativeEngine(environment, parts, snapshotter, storageSnapshotter, trials);
-        csiAddonsEngine = new CsiAddonsEngine(environment, parts);
+        externalEngine = new ExternalStorageEngine(environment, parts);
         leaseRenewer = new VolumeLeaseRenewer(environment, group, gate);
     }
 
@@ -224,7 +224,8 @@ final class GroupAgent {
     private void storeGracePeriod(MoverSettings mover) {
         // The generations of mirrored storage only describe its volumes, so nobody could restore
         // them.
-        String gracePeriod = mover.csiAddons().isPresent() ? "0s" : mover.retention().gracePeriod();
+        String gracePeriod =
+                mover.externalStorage().isPresent() ? "0s" : mover.retention().gracePeriod();
         if (!gracePeriod.equals(storedGracePeriod)) {
             RetainedStores.rememberGracePeriod(directory, gracePeriod);
             storedGracePeriod = gracePeriod;
@@ -232,7 +233,9 @@ final class GroupAgent {
     }
 
     private ReplicationEngine engineOf(VolumeGroup volumeGroup) {
-        return volumeGroup.spec().mover().csiAddons().isPresent() ? csiAddonsEngine : nativeEngine;
+        return volumeGroup.spec().mover().externalStorage().isPresent()
+                ? externalEngine
+                : nativeEngine;
     }
 
     /** Returns true if this node may write in an epoch, and no newer spec ends that. */

@@ -5,13 +5,16 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.CsiAddons;
 import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.ExternalStorage;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.SharedStorage;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.csiaddons.MirrorRecord;
 import dev.portolan.replication.csiaddons.MirroredClaims;
 import dev.portolan.replication.csiaddons.NetworkFences;
+import dev.portolan.replication.csiaddons.SharedVolumes;
 import dev.portolan.replication.csiaddons.StorageApi;
 import dev.portolan.replication.csiaddons.StorageKind;
 import dev.portolan.replication.csiaddons.VolumeReplication;
@@ -23,8 +26,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * One attempt of the {@link CsiAddonsEngine} at an action. Each action starts from stored state, so
- * it can be repeated after any crash, and returns the reason to wait or an empty string.
+ * One attempt of the {@link ExternalStorageEngine} at an action. Each action starts from stored
+ * state, so it can be repeated after any crash, and returns the reason to wait or an empty string.
  */
 final class MirrorPass {
     private final GroupEnvironment environment;
@@ -32,7 +35,7 @@ final class MirrorPass {
     private final MirrorRecords records;
     private final VolumeGroup group;
     private final VolumeGroup.Spec spec;
-    private final CsiAddons settings;
+    private final ExternalStorage settings;
     private final EpochLedger ledger;
     private final StorageApi api;
     private final MirroredClaims claims;
@@ -55,10 +58,10 @@ final class MirrorPass {
         this.records = records;
         this.group = group;
         spec = group.spec();
-        settings = spec.mover().csiAddons().orElseThrow();
+        settings = spec.mover().externalStorage().orElseThrow();
         ledger = parts.ledger().get();
         api = environment.api().storage();
-        claims = new MirroredClaims(api, group.namespace());
+        claims = new MirroredClaims(api, group.namespace(), this::unusable);
         fences = new NetworkFences(api, GroupName.parse(spec.group()));
     }
 
@@ -79,7 +82,7 @@ final class MirrorPass {
                 records.newest()
                         .orElseThrow(() ->
                                 new ReplicationException(
-                                        "this node has no record of the mirrored volumes"));
+                                        "this node has no record of the primary's volumes"));
         return awaitLease()
                 .or(() -> settings.networkFenceClass().flatMap(name -> fence(from, name)))
                 .or(() -> bindClaims(from.content()))
@@ -108,10 +111,10 @@ final class MirrorPass {
     }
 
     private Optional<String> bindClaims(MirrorRecord mirrored) {
-        String driver = driver();
+        requireClasses();
         boolean bound = true;
         for (VolumeGroup.ClaimStorage template : spec.storage()) {
-            bound &= claims.bind(template, volumeOf(mirrored, template), driver);
+            bound &= claims.bind(template, volumeOf(mirrored, template));
         }
         return bound ? Optional.empty() : Optional.of("waiting for the claims to be bound");
     }
@@ -123,7 +126,9 @@ final class MirrorPass {
                 .findFirst()
                 .orElseThrow(() ->
                         new ReplicationException(
-                                "claim " + template.claim() + " has not been mirrored yet"));
+                                "claim "
+                                        + template.claim()
+                                        + " is not in the primary's record yet"));
     }
 
     private Optional<String> promote(List<VolumeReplication> replications) {
@@ -181,6 +186,12 @@ final class MirrorPass {
 
     /** Returns the time of the oldest volume's copy, unless a clock puts it in the future. */
     private Optional<Instant> copyTime(List<VolumeReplication> replications) {
+        if (settings instanceof SharedStorage) {
+            // The peer has every write. One record per interval shows that the primary works.
+            long now = environment.now().getEpochSecond();
+            return Optional.of(
+                    Instant.ofEpochSecond(now - now % Math.max(1, spec.intervalSeconds())));
+        }
         List<Instant> times =
                 replications.stream().flatMap(each -> each.copyTime().stream()).toList();
         return times.isEmpty() || times.size() < replications.size()
@@ -274,7 +285,7 @@ final class MirrorPass {
 
     private Optional<String> obstacleToTakeOver() {
         try {
-            String driver = driver();
+            requireClasses();
             return records.newest().stream()
                     .flatMap(stored ->
                             spec.storage().stream()
@@ -282,8 +293,7 @@ final class MirrorPass {
                                             claims
                                                     .obstacle(
                                                             template,
-                                                            volumeOf(stored.content(), template),
-                                                            driver)
+                                                            volumeOf(stored.content(), template))
                                                     .stream()))
                     .findFirst();
         } catch (ReplicationException e) {
@@ -299,19 +309,37 @@ final class MirrorPass {
     }
 
     private List<MirrorRecord.Volume> describeVolumes() {
-        String driver = driver();
-        return spec.claims().stream()
-                .map(claim -> claims.retainAndDescribe(claim, driver))
-                .toList();
+        requireClasses();
+        return spec.claims().stream().map(claims::retainAndDescribe).toList();
     }
 
-    /** Returns the driver of the VolumeReplicationClass, if all of the policy's classes exist. */
-    private String driver() {
-        Document replicationClass =
-                requireClass(StorageKind.VolumeReplicationClass, settings.volumeReplicationClass());
+    private void requireClasses() {
+        var _ = spec.mover().csiAddons().map(this::driver);
         settings.networkFenceClass()
                 .ifPresent(name -> requireClass(StorageKind.NetworkFenceClass, name));
-        return replicationClass.text("spec", "provisioner");
+    }
+
+    private String driver(CsiAddons mirrored) {
+        return requireClass(StorageKind.VolumeReplicationClass, mirrored.volumeReplicationClass())
+                .text("spec", "provisioner");
+    }
+
+    /**
+     * Returns the reason why this engine cannot hand a volume over, to follow the volume's name.
+     */
+    private Optional<String> unusable(MirrorRecord.Volume volume) {
+        return switch (settings) {
+            case CsiAddons mirrored ->
+                    Optional.of(driver(mirrored))
+                            .filter(driver -> !driver.equals(volume.driver()))
+                            .map(driver ->
+                                    "does not belong to "
+                                            + driver
+                                            + ", the driver of the VolumeReplicationClass");
+            case SharedStorage shared ->
+                    SharedVolumes.unusable(
+                            shared, volume, environment.ports().directories()::hasHostDirectory);
+        };
     }
 
     private Document requireClass(StorageKind kind, String name) {
@@ -322,11 +350,18 @@ final class MirrorPass {
                                         .formatted(environment.self(), kind, name)));
     }
 
+    /** Shared storage has none, so it is promoted and demoted at once. */
     private List<VolumeReplication> replications() {
         GroupName name = GroupName.parse(spec.group());
-        return spec.claims().stream()
-                .map(claim ->
-                        VolumeReplication.read(api, name, claim, settings.volumeReplicationClass()))
+        return spec.mover().csiAddons().stream()
+                .flatMap(mirrored ->
+                        spec.claims().stream()
+                                .map(claim ->
+                                        VolumeReplication.read(
+                                                api,
+                                                name,
+                                                claim,
+                                                mirrored.volumeReplicationClass())))
                 .toList();
     }
 

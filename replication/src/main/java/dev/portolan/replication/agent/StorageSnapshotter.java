@@ -138,7 +138,7 @@ final class StorageSnapshotter {
         VolumeGroup.Spec spec = group.spec();
         return refusalByPolicy(spec)
                 .filter(_ -> ports.node().snapshots().isPresent())
-                .filter(_ -> spec.mover().csiAddons().isEmpty())
+                .filter(_ -> spec.mover().externalStorage().isEmpty())
                 .map(reason -> new SnapshotReport(SnapshotReport.Source.Freeze, false, reason))
                 .or(() -> outcomeFor(spec).map(Outcome::report));
     }

@@ -27,7 +27,9 @@ public record MirrorRecord(
      * The part of a claim's PersistentVolume that is the same in both members.
      *
      * @param name the name of the PersistentVolume
-     * @param handle the CSI volume ID
+     * @param driver the CSI driver, or {@link #HOST_PATH}
+     * @param handle the CSI volume ID, or the path on the nodes
+     * @param manyNodes whether the volume has the access mode ReadWriteMany
      */
     public record Volume(
             String claim,
@@ -37,7 +39,11 @@ public record MirrorRecord(
             String capacity,
             String volumeMode,
             String fsType,
-            Map<String, String> attributes) {
+            Map<String, String> attributes,
+            boolean manyNodes) {
+        /** No CSI driver can have this name. */
+        public static final String HOST_PATH = "kubernetes.io/host-path";
+
         public Volume {
             attributes = ImmutableCopy.of(attributes);
         }

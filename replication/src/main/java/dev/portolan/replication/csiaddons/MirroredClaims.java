@@ -16,6 +16,8 @@ import dev.portolan.replication.ReplicationException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Describes the volumes of a namespace's claims on the primary, and binds claims to them on the
@@ -34,7 +36,16 @@ public final class MirroredClaims {
     private final StorageApi api;
     private final Namespace namespace;
 
-    public MirroredClaims(StorageApi api, Namespace namespace) {
+    private final Function<MirrorRecord.Volume, Optional<String>> unusable;
+
+    /**
+     * @param unusable gives the reason why a volume cannot be handed over, to follow its name
+     */
+    public MirroredClaims(
+            StorageApi api,
+            Namespace namespace,
+            Function<MirrorRecord.Volume, Optional<String>> unusable) {
+        this.unusable = unusable;
         this.api = api;
         this.namespace = namespace;
     }
@@ -43,18 +54,18 @@ public final class MirroredClaims {
      * Describes a claim's volume, and gives it the reclaim policy Retain: once the primary has
      * moved, deleting this claim must not delete the storage's volume.
      *
-     * @throws ReplicationException unless the claim is bound to a volume of the driver
+     * @throws ReplicationException unless the claim is bound to a usable volume
      */
-    public MirrorRecord.Volume retainAndDescribe(String claim, String driver) {
+    public MirrorRecord.Volume retainAndDescribe(String claim) {
         Document volume =
                 boundVolume(claim)
                         .orElseThrow(() ->
                                 new ReplicationException(
                                         "claim " + claim + " is not bound to a volume"));
-        if (!volume.text("spec", "csi", "driver").equals(driver)) {
-            throw new ReplicationException(
-                    "the volume of claim %s does not belong to %s, the driver of the VolumeReplicationClass"
-                            .formatted(claim, driver));
+        MirrorRecord.Volume described = describe(claim, volume);
+        Optional<String> problem = problemOf(described);
+        if (problem.isPresent()) {
+            throw new ReplicationException(problem.get());
         }
         if (!volume.text("spec", "persistentVolumeReclaimPolicy").equals("Retain")) {
             api.save(
@@ -63,15 +74,30 @@ public final class MirroredClaims {
                             root.withObject("/spec")
                                     .put("persistentVolumeReclaimPolicy", "Retain")));
         }
+        return described;
+    }
+
+    private static MirrorRecord.Volume describe(String claim, Document volume) {
+        Optional<String> path = volume.optionalText("spec", "hostPath", "path");
         return new MirrorRecord.Volume(
                 claim,
                 volume.name(),
-                driver,
-                volume.text("spec", "csi", "volumeHandle"),
+                path.isPresent()
+                        ? MirrorRecord.Volume.HOST_PATH
+                        : volume.text("spec", "csi", "driver"),
+                path.orElseGet(() -> volume.text("spec", "csi", "volumeHandle")),
                 volume.text("spec", "capacity", "storage"),
                 volume.text("spec", "volumeMode"),
                 volume.text("spec", "csi", "fsType"),
-                volume.textMap("spec", "csi", "volumeAttributes"));
+                volume.textMap("spec", "csi", "volumeAttributes"),
+                volume.at("spec", "accessModes")
+                        .valueStream()
+                        .anyMatch(mode -> mode.asText().equals("ReadWriteMany")));
+    }
+
+    private Optional<String> problemOf(MirrorRecord.Volume volume) {
+        return unusable.apply(volume)
+                .map(reason -> "the volume of claim " + volume.claim() + " " + reason);
     }
 
     /** Returns true if a volume of the claims is attached to any node. */
@@ -96,21 +122,28 @@ public final class MirroredClaims {
                                                 .equals(claim.uid())));
     }
 
-    /**
-     * Returns the reason why {@link #bind} would fail, so that it shows before a disaster.
-     *
-     * @param driver the driver of this member's VolumeReplicationClass
-     */
-    public Optional<String> obstacle(
-            ClaimStorage template, MirrorRecord.Volume mirrored, String driver) {
-        if (!mirrored.driver().equals(driver)
-                || storageClass(template)
-                        .filter(found -> found.text("provisioner").equals(driver))
-                        .isEmpty()) {
-            return Optional.of(
-                    "the StorageClass of claim %s and the VolumeReplicationClass must both have the provisioner %s"
-                            .formatted(template.claim(), mirrored.driver()));
+    /** Returns the reason why {@link #bind} would fail, so that it shows before a disaster. */
+    public Optional<String> obstacle(ClaimStorage template, MirrorRecord.Volume mirrored) {
+        return problemOf(mirrored)
+                .or(() -> classObstacle(template, mirrored))
+                .or(() -> claimObstacle(template, mirrored));
+    }
+
+    /** The volume gets the Secrets of the class, which must not go to another driver. */
+    private Optional<String> classObstacle(ClaimStorage template, MirrorRecord.Volume mirrored) {
+        Optional<Document> found = storageClass(template);
+        if (found.isEmpty()) {
+            return Optional.of("the StorageClass of claim " + template.claim() + " does not exist");
         }
+        return mirrored.driver().equals(MirrorRecord.Volume.HOST_PATH)
+                        || found.get().text("provisioner").equals(mirrored.driver())
+                ? Optional.empty()
+                : Optional.of(
+                        "the StorageClass of claim %s must have the provisioner %s"
+                                .formatted(template.claim(), mirrored.driver()));
+    }
+
+    private Optional<String> claimObstacle(ClaimStorage template, MirrorRecord.Volume mirrored) {
         Optional<Document> existing = api.get(PersistentVolumeClaim, namespace, template.claim());
         if (existing.filter(claim -> claim.has("metadata", "deletionTimestamp")).isPresent()) {
             return Optional.of(
@@ -120,7 +153,7 @@ public final class MirroredClaims {
         if (existing.filter(claim -> !claim.text("spec", "volumeName").equals(mirrored.name()))
                 .isPresent()) {
             return Optional.of(
-                    "claim %s exists, but not for the mirrored volume %s; delete it"
+                    "claim %s exists, but not for the primary's volume %s; delete it"
                             .formatted(template.claim(), mirrored.name()));
         }
         return api.get(PersistentVolume, Namespace.NONE, mirrored.name())
@@ -131,8 +164,9 @@ public final class MirroredClaims {
     }
 
     private boolean isReservedFor(Document volume, MirrorRecord.Volume mirrored) {
-        return volume.text("spec", "csi", "driver").equals(mirrored.driver())
-                && volume.text("spec", "csi", "volumeHandle").equals(mirrored.handle())
+        MirrorRecord.Volume found = describe(mirrored.claim(), volume);
+        return found.driver().equals(mirrored.driver())
+                && found.handle().equals(mirrored.handle())
                 && volume.text("spec", "claimRef", "namespace").equals(namespace.name())
                 && volume.text("spec", "claimRef", "name").equals(mirrored.claim());
     }
@@ -143,8 +177,8 @@ public final class MirroredClaims {
      *
      * @throws ReplicationException if there is an {@link #obstacle}
      */
-    public boolean bind(ClaimStorage template, MirrorRecord.Volume mirrored, String driver) {
-        Optional<String> obstacle = obstacle(template, mirrored, driver);
+    public boolean bind(ClaimStorage template, MirrorRecord.Volume mirrored) {
+        Optional<String> obstacle = obstacle(template, mirrored);
         if (obstacle.isPresent()) {
             throw new ReplicationException(obstacle.get());
         }
@@ -211,9 +245,17 @@ public final class MirroredClaims {
                     spec.put("persistentVolumeReclaimPolicy", "Retain")
                             .put("volumeMode", mirrored.volumeMode())
                             .put("storageClassName", storageClass.name())
-                            .set("accessModes", Json.array(template.accessModes()));
-                    spec.putArray("mountOptions").addAll(storageClass.items("mountOptions"));
+                            .set("accessModes", Json.array(accessModes(template, mirrored)));
                     spec.putObject("capacity").put("storage", mirrored.capacity());
+                    if (mirrored.driver().equals(MirrorRecord.Volume.HOST_PATH)) {
+                        // The type keeps a node that lacks the mount from starting on an empty
+                        // directory.
+                        spec.putObject("hostPath")
+                                .put("path", mirrored.handle())
+                                .put("type", "Directory");
+                        return;
+                    }
+                    spec.putArray("mountOptions").addAll(storageClass.items("mountOptions"));
                     ObjectNode csi = spec.putObject("csi");
                     csi.put("driver", mirrored.driver())
                             .put("volumeHandle", mirrored.handle())
@@ -221,6 +263,14 @@ public final class MirroredClaims {
                             .set("volumeAttributes", Json.tree(mirrored.attributes()));
                     addSecrets(csi, storageClass, mirrored);
                 });
+    }
+
+    private static List<String> accessModes(ClaimStorage template, MirrorRecord.Volume mirrored) {
+        return Stream.concat(
+                        template.accessModes().stream(),
+                        Stream.of("ReadWriteMany").filter(_ -> mirrored.manyNodes()))
+                .distinct()
+                .toList();
     }
 
     private void addSecrets(ObjectNode csi, Document storageClass, MirrorRecord.Volume mirrored) {

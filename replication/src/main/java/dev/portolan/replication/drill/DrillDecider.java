@@ -4,10 +4,10 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.MessageText;
-import dev.portolan.model.volume.CsiAddons;
 import dev.portolan.model.volume.DrillOptions;
 import dev.portolan.model.volume.DrillResult;
 import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.ExternalStorage;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RecoveryOperation.Status;
@@ -86,7 +86,7 @@ public final class DrillDecider {
             ApplicationView view,
             Optional<Document> workload,
             Instant now) {
-        Optional<String> refusal = CsiAddons.refusal(view.application(), drill.spec().type());
+        Optional<String> refusal = ExternalStorage.refusal(view.application(), drill.spec().type());
         if (refusal.isPresent()) {
             return reject("UnsupportedEngine", refusal.get(), now);
         }

@@ -47,6 +47,11 @@ public final class NodeClaimMounts implements ClaimMounts {
         return mounted(namespace, claim).map(Volume::uid);
     }
 
+    @Override
+    public boolean hasHostDirectory(String path) {
+        return Files.isDirectory(node.resolve(path));
+    }
+
     private Optional<Volume> mounted(Namespace namespace, String claim) {
         resolved.keySet().removeIf(mount -> !mount.pod().exists());
         return pods.using(namespace, List.of(claim)).stream()
@@ -103,7 +108,7 @@ public final class NodeClaimMounts implements ClaimMounts {
             }
         }
         throw new ReplicationException(
-                "the volume of claim %s is not below %s; set the volume agent's --kubelet-dir"
+                "the volume of claim %s is not below %s; join the member with --kubelet-dir"
                         .formatted(claim, node.onNode(plugins)));
     }
 

@@ -83,7 +83,9 @@ public final class NodePodFence implements PodFence {
                                         .formatted(pod.object().name(), GateContainer.NAME))
                         .sorted()
                         .findFirst()
-                        .orElse(armFailures.getOrDefault(group.name(), "")));
+                        .or(() -> Optional.ofNullable(armFailures.get(group.name())))
+                        .or(watchdog::deviceFailure)
+                        .orElse(""));
     }
 
     @Override

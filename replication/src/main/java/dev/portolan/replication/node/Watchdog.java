@@ -82,6 +82,17 @@ public final class Watchdog {
         }
     }
 
+    /**
+     * Returns why the hardware watchdog does not guard the armed pods, although it was asked for.
+     */
+    Optional<String> deviceFailure() {
+        try {
+            return lines(node.resolve(nodeDirectory).resolve("device.error")).stream().findFirst();
+        } catch (IOException e) {
+            return Optional.of("cannot read the state of the hardware watchdog: " + e);
+        }
+    }
+
     /** Returns the time since boot, on the clock of the deadlines, rounded down to 10 ms. */
     static Duration uptime() throws IOException {
         String text = Files.readString(Path.of("/proc/uptime"));

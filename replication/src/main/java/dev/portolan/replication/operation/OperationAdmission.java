@@ -1,8 +1,8 @@
 package dev.portolan.replication.operation;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.volume.CsiAddons;
 import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.ExternalStorage;
 import dev.portolan.model.volume.Obstacle;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
@@ -75,7 +75,7 @@ final class OperationAdmission {
                     "expectedEpoch is %s, but the application is in epoch %s; check `portolan dr status` before you try again"
                             .formatted(spec.expectedEpoch().get(), status.epoch()));
         }
-        Optional<String> refusal = CsiAddons.refusal(view.application(), spec.type());
+        Optional<String> refusal = ExternalStorage.refusal(view.application(), spec.type());
         if (refusal.isPresent()) {
             return reject("UnsupportedEngine", refusal.get());
         }

@@ -209,7 +209,7 @@ public final class RecoveryRecorder {
                                     .flatMap(Recovery::enforcedRpoSeconds)
                                     .map(other -> Math.max(seconds, other)));
         }
-        return Optional.of(
+        Recovery granted =
                 recovery.map(move ->
                                 RestoreRecord.interrupted(
                                         view, move, group.grant().orElseThrow(), replicaEpoch))
@@ -219,8 +219,11 @@ public final class RecoveryRecorder {
                                         from,
                                         raise.primary(),
                                         start))
-                        .granted(raise.primary(), raise.expected().next(), raise.floor())
-                        .failedOver(snapshotTime, rpoSeconds));
+                        .granted(raise.primary(), raise.expected().next(), raise.floor());
+        return Optional.of(
+                context.policy().sharedStorage().isPresent()
+                        ? granted.withType(RecoveryOperation.Type.Failover)
+                        : granted.failedOver(snapshotTime, rpoSeconds));
     }
 
     /**

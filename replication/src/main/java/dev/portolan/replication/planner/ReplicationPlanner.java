@@ -177,8 +177,9 @@ public final class ReplicationPlanner {
     }
 
     private static String failureDomain(MemberCluster member, ReplicationPolicy.Spec policy) {
+        // Members that share their storage are close to each other.
         String domain =
-                switch (policy.spreadBy()) {
+                switch (policy.sharedStorage().isPresent() ? "cluster" : policy.spreadBy()) {
                     case "region" -> member.spec().provider() + "/" + member.spec().region();
                     case "provider" -> member.spec().provider();
                     case "cluster" -> member.name().value();
@@ -190,11 +191,15 @@ public final class ReplicationPlanner {
     /** Returns the reason why a member cannot hold a replica, apart from its failure domain. */
     public Optional<String> rejectionReason(Input input, MemberCluster member, Instant now) {
         if (input.policy()
-                .csiAddons()
+                .externalStorage()
                 .filter(pair ->
                         !pair.members().containsAll(List.of(input.primary(), member.name())))
                 .isPresent()) {
-            return Optional.of("is not the peer of " + input.primary() + " in csiAddons.members");
+            return input.policy()
+                    .externalStorage()
+                    .map(storage ->
+                            "is not the peer of %s in %s.members"
+                                    .formatted(input.primary(), storage.field()));
         }
         boolean isCurrentReplica = input.current().contains(member.name());
         if (!member.isReady() && !(isCurrentReplica && isWithinGracePeriod(member, now))) {

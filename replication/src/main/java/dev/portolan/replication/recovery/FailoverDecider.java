@@ -118,6 +118,8 @@ final class FailoverDecider {
                                 + floor
                                 + earlier.map(RestorePoint::time)
                                         .or(copy::cutTime)
+                                        .filter(_ ->
+                                                state.context().policy().sharedStorage().isEmpty())
                                         .map(time ->
                                                 "; "
                                                         + Recovery.describeOpenLoss(

@@ -123,7 +123,7 @@ public final class MoveReversal {
         return unfinishedMove(view)
                 .filter(move ->
                         move.to().equals(state.grant().primary())
-                                && state.context().policy().csiAddons().isEmpty())
+                                && state.context().policy().externalStorage().isEmpty())
                 .filter(move ->
                         view.isReady(move.from())
                                 && view.groups().stream()

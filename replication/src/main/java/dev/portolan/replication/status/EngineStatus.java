@@ -1,19 +1,20 @@
 package dev.portolan.replication.status;
 
-import dev.portolan.model.volume.CsiAddons;
+import dev.portolan.model.volume.ExternalStorage;
+import dev.portolan.model.volume.MoverSettings;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ReplicationPolicy;
+import dev.portolan.model.volume.SharedStorage;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.recovery.RecoveryContext;
 import dev.portolan.replication.view.ApplicationView;
 
 import java.util.Comparator;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Keeps a protected application on the replication engine with which it started, because neither
- * engine can use the other's copies, and sets the conditions that concern the engine. Pure.
+ * Keeps a protected application on the replication engine with which it started, because no engine
+ * can use another's copies, and sets the conditions that concern the engine. Pure.
  */
 public final class EngineStatus {
     private static final String ENGINE_APPLIED = "EngineApplied";
@@ -26,9 +27,9 @@ public final class EngineStatus {
         return view.groups().stream()
                 .flatMap(EngineStatus::currentVolumeGroups)
                 .max(Comparator.comparing(volumeGroup -> volumeGroup.status().generation()))
-                .map(volumeGroup -> volumeGroup.spec().mover().csiAddons())
-                .filter(inUse -> inUse.isPresent() != policy.csiAddons().isPresent())
-                .map(policy::withCsiAddons)
+                .map(volumeGroup -> volumeGroup.spec().mover())
+                .filter(inUse -> !engine(inUse).equals(engine(policy.moverSettings())))
+                .map(policy::withEngineOf)
                 .orElse(policy);
     }
 
@@ -41,25 +42,48 @@ public final class EngineStatus {
                                         each.spec().epoch().next().compareTo(grant.epoch()) >= 0));
     }
 
-    /** Returns the status with the conditions Suspended and EngineApplied, where they apply. */
+    /**
+     * Returns the status with the conditions Suspended, SharedStorage and EngineApplied, where they
+     * apply.
+     */
     public static ProtectedApplication.Status update(
             ProtectedApplication.Status status, RecoveryContext context) {
         var conditions = new ConditionList(status.conditions(), context.now().wall());
-        boolean mirrored = context.policy().csiAddons().isPresent();
-        if (!mirrored) {
-            conditions.remove(CsiAddons.SUSPENDED);
+        if (context.policy().externalStorage().isEmpty()) {
+            conditions.remove(ExternalStorage.SUSPENDED);
         } else if (status.recovery().isPresent()) {
             conditions.set(
-                    CsiAddons.SUSPENDED,
+                    ExternalStorage.SUSPENDED,
                     true,
                     "Moving",
-                    "the workload has no pods until the storage has changed sides");
+                    "the workload has no pods until the volumes have changed sides");
         } else {
             conditions.set(
-                    CsiAddons.SUSPENDED, false, "OnPrimary", "the workload may run on the primary");
+                    ExternalStorage.SUSPENDED,
+                    false,
+                    "OnPrimary",
+                    "the workload may run on the primary");
         }
-        Optional<CsiAddons> wanted = context.view().policy().flatMap(p -> p.spec().csiAddons());
-        if (wanted.isPresent() == mirrored) {
+        context.policy()
+                .sharedStorage()
+                .ifPresentOrElse(
+                        shared ->
+                                conditions.set(
+                                        SharedStorage.CONDITION,
+                                        true,
+                                        "SameVolumes",
+                                        "%s and %s mount the same volumes, so a failover copies and loses nothing"
+                                                .formatted(
+                                                        shared.members().getFirst(),
+                                                        shared.members().getLast())),
+                        () -> conditions.remove(SharedStorage.CONDITION));
+        String inUse = engine(context.policy().moverSettings());
+        if (inUse.equals(
+                engine(
+                        context.view()
+                                .policy()
+                                .map(wanted -> wanted.spec().moverSettings())
+                                .orElse(MoverSettings.DEFAULT)))) {
             conditions.remove(ENGINE_APPLIED);
         } else {
             conditions.set(
@@ -68,8 +92,12 @@ public final class EngineStatus {
                     "EngineChanged",
                     "the ReplicationPolicy selects another engine, but the application keeps"
                             + " the %s engine; to change it, delete the ProtectedApplication and create it again"
-                                    .formatted(mirrored ? "csi-addons" : "native"));
+                                    .formatted(inUse));
         }
         return status.withConditions(conditions.toList());
+    }
+
+    private static String engine(MoverSettings mover) {
+        return mover.externalStorage().map(ExternalStorage::field).orElse("native");
     }
 }

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 class MirroredClaimsTest {
     private static final ClaimStorage DATA =
@@ -29,7 +30,8 @@ class MirroredClaimsTest {
                     "Filesystem",
                     VolumeGroup.ClaimSource.Template);
     private static final MirrorRecord.Volume MIRRORED =
-            new MirrorRecord.Volume("data", "pv", "ceph", "image", "1Gi", "Block", "", Map.of());
+            new MirrorRecord.Volume(
+                    "data", "pv", "ceph", "image", "1Gi", "Block", "", Map.of(), false);
     private static final String VOLUME_OF_THE_BANK =
             """
             'spec': {'csi': {'driver': 'ceph', 'volumeHandle': 'image'},
@@ -37,7 +39,8 @@ class MirroredClaimsTest {
             """;
 
     private final FakeStorageApi api = new FakeStorageApi();
-    private final MirroredClaims claims = new MirroredClaims(api, Namespace.of("shop"));
+    private final MirroredClaims claims =
+            new MirroredClaims(api, Namespace.of("shop"), _ -> Optional.empty());
 
     @BeforeEach
     void addStorageClass() {
@@ -59,7 +62,7 @@ class MirroredClaimsTest {
                 "data",
                 "'spec': {'volumeName': 'pv'}, 'status': {'phase': 'Bound'}");
 
-        assertThatThrownBy(() -> claims.retainAndDescribe("data", "ceph"))
+        assertThatThrownBy(() -> claims.retainAndDescribe("data"))
                 .hasMessage("claim data is not bound to a volume");
     }
 
@@ -67,7 +70,7 @@ class MirroredClaimsTest {
     void aRecordCannotTakeAnotherTenantsVolume() {
         api.put(PersistentVolume, "pv", VOLUME_OF_THE_BANK);
 
-        assertThatThrownBy(() -> claims.bind(DATA, MIRRORED, "ceph"))
+        assertThatThrownBy(() -> claims.bind(DATA, MIRRORED))
                 .hasMessageContaining("PersistentVolume pv exists");
         assertThat(api.list(PersistentVolumeClaim, "")).isEmpty();
     }
@@ -76,26 +79,55 @@ class MirroredClaimsTest {
     void aClaimForAnotherVolumeIsAnObstacle() {
         api.put(PersistentVolumeClaim, "data", "'spec': {'volumeName': 'empty'}");
 
-        assertThat(claims.obstacle(DATA, MIRRORED, "ceph").orElseThrow())
-                .contains("claim data exists");
+        assertThat(claims.obstacle(DATA, MIRRORED).orElseThrow()).contains("claim data exists");
     }
 
     @Test
     void theSecretsOfOneDriverNeverGoToAnother() {
         api.put(StorageClass, "rbd", "'provisioner': 'other'");
 
-        assertThatThrownBy(() -> claims.bind(DATA, MIRRORED, "ceph"))
-                .hasMessageContaining("must both have the provisioner ceph");
+        assertThatThrownBy(() -> claims.bind(DATA, MIRRORED))
+                .hasMessageContaining("must have the provisioner ceph");
     }
 
     @Test
     void aNewVolumeIsReservedForItsClaimAndHasTheSecretsOfItsClass() {
-        assertThat(claims.bind(DATA, MIRRORED, "ceph")).isFalse();
+        assertThat(claims.bind(DATA, MIRRORED)).isFalse();
 
         Document volume = api.require(PersistentVolume, "pv");
         assertThat(volume.text("spec", "claimRef", "uid")).isEqualTo("uid-data");
         assertThat(volume.text("spec", "volumeMode")).isEqualTo("Block");
         assertThat(volume.textMap("spec", "csi", "nodeStageSecretRef"))
                 .isEqualTo(Map.of("name", "key-data", "namespace", "shop"));
+    }
+
+    @Test
+    void aHostPathVolumeIsBoundOnlyToADirectoryThatExists() {
+        claims.bind(
+                DATA,
+                new MirrorRecord.Volume(
+                        "data",
+                        "pv",
+                        MirrorRecord.Volume.HOST_PATH,
+                        "/mnt/a",
+                        "1Gi",
+                        "Filesystem",
+                        "",
+                        Map.of(),
+                        false));
+
+        Document volume = api.require(PersistentVolume, "pv");
+        assertThat(volume.textMap("spec", "hostPath"))
+                .isEqualTo(Map.of("path", "/mnt/a", "type", "Directory"));
+        assertThat(volume.has("spec", "csi")).isFalse();
+    }
+
+    @Test
+    void anUnusableVolumeIsNotBound() {
+        var strict = new MirroredClaims(api, Namespace.of("shop"), _ -> Optional.of("is odd"));
+
+        assertThatThrownBy(() -> strict.bind(DATA, MIRRORED))
+                .hasMessage("the volume of claim data is odd");
+        assertThat(api.list(PersistentVolumeClaim, "")).isEmpty();
     }
 }

@@ -137,16 +137,16 @@ final class FakeNode implements NodeApi, AutoCloseable {
 
     /** Starts a watchdog as a new container of the agent does, and returns the one before it. */
     ProcessHandle replaceWatchdog() throws IOException, InterruptedException {
+        return replaceWatchdog(Map.of());
+    }
+
+    ProcessHandle replaceWatchdog(Map<String, String> environment)
+            throws IOException, InterruptedException {
         ProcessHandle former = watchdog();
-        assertThat(
-                        new ProcessBuilder(
-                                        program.toString(),
-                                        "watchdog",
-                                        directory + "/run",
-                                        "--here")
-                                .start()
-                                .waitFor())
-                .isZero();
+        var command =
+                new ProcessBuilder(program.toString(), "watchdog", directory + "/run", "--here");
+        command.environment().putAll(environment);
+        assertThat(command.start().waitFor()).isZero();
         return former;
     }
 

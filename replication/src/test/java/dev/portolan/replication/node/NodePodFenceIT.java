@@ -21,12 +21,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -180,6 +183,21 @@ class NodePodFenceIT {
         } finally {
             stuck.destroyForcibly();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/dev/absent, cannot open /dev/absent", "/dev/null, timeout of /dev/null"})
+    void aHardwareWatchdogThatDoesNotWorkIsReportedAndStopsNoPod(String device, String reason)
+            throws Exception {
+        Process database = node.startApplication("db-0");
+        fence.extend(DATA, LONG_LEASE);
+
+        node.replaceWatchdog(Map.of("WATCHDOG_DEVICE", device));
+
+        await().untilAsserted(() -> assertThat(fence.inspect(DATA).unguarded()).contains(reason));
+        assertThat(database.waitFor(GRACE)).isFalse();
+        node.replaceWatchdog();
+        await().untilAsserted(() -> assertThat(fence.inspect(DATA).unguarded()).isEmpty());
     }
 
     @Test

@@ -248,6 +248,7 @@ class ReplicationPlannerTest {
                 Optional.empty(),
                 SnapshotMethod.Auto,
                 Optional.empty(),
+                Optional.empty(),
                 false,
                 Optional.empty(),
                 Optional.empty());

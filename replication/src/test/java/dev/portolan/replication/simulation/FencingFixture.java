@@ -93,6 +93,7 @@ final class FencingFixture {
                         Optional.empty(),
                         SnapshotMethod.Auto,
                         Optional.empty(),
+                        Optional.empty(),
                         false,
                         Optional.empty(),
                         Optional.empty()));

@@ -68,6 +68,14 @@ spec:
                     members: {type: array, minItems: 2, maxItems: 2, items: {$ref: dev.portolan.ClusterName}, description: The two members whose storage systems are each other's peers.}
                     volumeReplicationClass: {type: string, maxLength: 128, description: The name of the VolumeReplicationClass in both members.}
                     networkFenceClass: {type: string, maxLength: 128, description: "The name of the NetworkFenceClass in both members. If it is set, a failover cuts all nodes of the old primary off from the storage."}
+                sharedStorage:
+                  type: object
+                  description: "Selects the engine for one storage system that two members reach, such as CephFS or Gluster. A failover fences and mounts, and copies nothing."
+                  required: [members]
+                  properties:
+                    members: {type: array, minItems: 2, maxItems: 2, items: {$ref: dev.portolan.ClusterName}, description: The two members that reach the storage.}
+                    hostPath: {type: string, maxLength: 4096, description: "The directory at which the nodes of both members have mounted the storage, if the claims have hostPath volumes below it."}
+                    networkFenceClass: {type: string, maxLength: 128, description: "The name of the NetworkFenceClass in both members. If it is set, a failover cuts all nodes of the old primary off from the storage. Block storage needs it."}
                 storageClassMap:
                   type: object
                   description: The replacement for each storage class, in the members that lack it. The empty name stands for the default class.

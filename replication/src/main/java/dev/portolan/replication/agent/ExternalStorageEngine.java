@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The engine for storage that mirrors its own volumes. It promotes and demotes them through
+ * The engine for {@link ExternalStorage}. It promotes and demotes mirrored volumes through
  * csi-addons, and sends the replica only {@link MirrorRecords}. Each {@link MirrorPass} reads the
  * API server, so this class limits their rate.
  */
-final class CsiAddonsEngine implements ReplicationEngine {
+final class ExternalStorageEngine implements ReplicationEngine {
 
     private static final Duration MAX_IDLE_INTERVAL = Duration.ofSeconds(15);
 
@@ -38,7 +38,7 @@ final class CsiAddonsEngine implements ReplicationEngine {
 
     private volatile List<Divergence> divergences = List.of();
 
-    CsiAddonsEngine(GroupEnvironment environment, GroupParts parts) {
+    ExternalStorageEngine(GroupEnvironment environment, GroupParts parts) {
         this.environment = environment;
         this.parts = parts;
         records = new MirrorRecords(parts.generations(), parts.directory());

@@ -1,0 +1,172 @@
+package dev.portolan.chaos.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Fencing and snapshots on a node with Debian's kernel, systemd and cgroup v2, which runs in QEMU
+ * as beta's second node. The emulation is slow, so the leases are long; keep the machine idle.
+ */
+@EndToEnd
+@Tag("long")
+class GuestNodeIT {
+    private static final String GUEST = "beta-2";
+    private static final Map<String, String> SLOW =
+            Map.ofEntries(
+                    ProtectedPostgres.ON_ALPHA_OR_BETA,
+                    Map.entry("rpo: 10s", "rpo: 2m"),
+                    Map.entry("leaseTtl: 8s", "leaseTtl: 60s"),
+                    Map.entry("timeoutSeconds: 5", "timeoutSeconds: 30"),
+                    Map.entry("periodSeconds: 2", "periodSeconds: 10"));
+
+    private final LabFederation federation;
+    private ProtectedPostgres postgres;
+
+    GuestNodeIT(LabFederation federation) {
+        this.federation = federation;
+    }
+
+    @AfterEach
+    void removeGuest() {
+        try {
+            federation.member("beta").run("uncordon", "beta");
+            if (postgres != null) {
+                postgres.unprotect();
+            }
+        } finally {
+            federation.lab("guest", "beta", "off");
+            Optional.ofNullable(postgres).ifPresent(ProtectedPostgres::close);
+            postgres = null;
+        }
+    }
+
+    @Test
+    void withTheSystemdDriverAReplicaOutlivesAPowerCutAndTheWatchdogFences() {
+        start("systemd", "");
+        postgres.awaitCopyOfNow();
+        Instant reported = Instant.parse(postgres.status("replicas[0].cutTime"));
+        MemberFault.POWER_CUT.inject(federation, "beta");
+
+        postgres.failOver(
+                MemberFault.POWER_CUT, () -> MemberFault.POWER_CUT.repair(federation, "beta"));
+
+        assertThat(Instant.parse(postgres.status("lastRecovery.lostAfter")))
+                .isAfterOrEqualTo(reported);
+        snapshotsFreeze(
+                "kubepods.slice/kubepods-burstable.slice/*-pod%s.slice"
+                        .formatted(podUid().replace('-', '_')));
+        isFencedWithoutItsAgent();
+    }
+
+    @Test
+    void withTheCgroupfsDriverTheWatchdogFencesAndItsDeathResetsTheNode() {
+        start("cgroupfs", "/dev/watchdog");
+        relocateToGuest();
+        snapshotsFreeze("kubepods/burstable/pod" + podUid());
+        isFencedWithoutItsAgent();
+        assertThat(inGuest("cat /sys/class/watchdog/watchdog0/state")).isEqualTo("inactive");
+
+        relocateToGuest();
+        assertThat(inGuest("cat /sys/class/watchdog/watchdog0/state")).isEqualTo("active");
+        String boot = bootId();
+        postgres.failOver(
+                MemberFault.PARTITION_WITHOUT_AGENTS,
+                () -> inGuest("kill -KILL $(cat /run/portolan/watchdog.pid)"));
+
+        assertThat(bootId()).isNotEqualTo(boot);
+    }
+
+    @Test
+    void theLabRunsAClusterOnCgroupV2() {
+        federation.lab("guest", "beta", "systemd");
+
+        String cgroup =
+                inGuest(
+                        """
+                        export PATH=/opt/real-cluster/kubectl/bin:$PATH KUBECONFIG=/tmp/real-clusters/inner/admin.kubeconfig
+                        cluster="ip netns exec inner $(cat /etc/lab-scripts)/lab-cluster"
+                        ip netns add inner && ip -n inner link set lo up
+                        $cluster up inner --index 9 >&2
+                        ip netns exec inner kubectl run probe --image busybox:1 -- sleep 9999 >&2
+                        ip netns exec inner kubectl wait --for=condition=Ready pod/probe --timeout=3m >&2
+                        cat /sys/fs/cgroup/real-clusters-inner/kubepods/besteffort/pod*/cgroup.events
+                        $cluster down inner
+                        test ! -e /sys/fs/cgroup/real-clusters-inner
+                        """);
+
+        assertThat(cgroup).contains("populated 1");
+    }
+
+    /** Starts the database on alpha. In beta, only the guest takes its replica and its pod. */
+    private void start(String cgroupDriver, String watchdogDevice) {
+        postgres = new ProtectedPostgres(federation, SLOW);
+        postgres.start(() -> {
+            LabKubectl beta = federation.member("beta");
+            federation.join("beta", "--watchdog-device=" + watchdogDevice).success();
+            beta.run("cordon", "beta");
+            beta.in("portolan-system")
+                    .run(
+                            "patch",
+                            "daemonset/portolan-volumes",
+                            "--patch={spec: {template: {spec: {nodeSelector: {kubernetes.io/hostname: %s}}}}}"
+                                    .formatted(GUEST));
+            federation.lab("guest", "beta", cgroupDriver);
+            for (String image : List.of("portolan", "postgres")) {
+                federation.lab(
+                        "load",
+                        "beta",
+                        LabFederation.ROOT + "/deploy/target/" + image + "-image.tar");
+            }
+            beta.in("portolan-system")
+                    .run("delete", "pods", "-l", "app.kubernetes.io/name=portolan-volumes");
+        });
+    }
+
+    private void relocateToGuest() {
+        Instant moveTime = Instant.now();
+        postgres.dr("relocate", "--to", "beta", "--yes", "--timeout", "450").success();
+        assertThat(postgres.awaitRecovery(moveTime).lostCommits()).isZero();
+        postgres.awaitProtected();
+    }
+
+    /**
+     * @param cgroup the pod's cgroup, as a pattern below the mount point
+     */
+    private void snapshotsFreeze(String cgroup) {
+        inGuest(
+                "timeout 300 bash -ec 'test -e $0; until read -r _ _ && read -r _ frozen && ((frozen)); do exec <$0; sleep 0.1; done <$0' /sys/fs/cgroup/%s/cgroup.events"
+                        .formatted(cgroup));
+        postgres.awaitCopyOfNow();
+    }
+
+    private void isFencedWithoutItsAgent() {
+        String boot = bootId();
+
+        System.out.println(
+                "from the guest: " + postgres.failOver(MemberFault.PARTITION_WITHOUT_AGENTS));
+
+        assertThat(bootId()).as("the node was not reset").isEqualTo(boot);
+    }
+
+    private String podUid() {
+        assertThat(postgres.onPrimary().field("pod/postgres-0", "{.spec.nodeName}"))
+                .isEqualTo(GUEST);
+        return postgres.onPrimary().field("pod/postgres-0", "{.metadata.uid}");
+    }
+
+    private String bootId() {
+        return inGuest("cat /proc/sys/kernel/random/boot_id");
+    }
+
+    private String inGuest(String script) {
+        return federation.lab("exec", "beta/" + GUEST, "bash", "-ec", script);
+    }
+}
