@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.util.List;
 import java.util.Map;
 
 /** Tests of when the replicas of a running workload stay and when they move. */
@@ -161,6 +162,28 @@ final class RunningWorkloadTest {
         Plan plan = decide(fleet, moved);
         assertThat(plan.clusters()).isEmpty();
         assertThat(verdict(plan, "fra").refusedBy()).isEqualTo("primary");
+    }
+
+    @Test
+    void aClusterThatThePolicyLeavesOutCouldNotRunAWriterEvenWithItsData() {
+        for (var policy :
+                List.of(
+                        aPolicy("p").dividing(Division.Pack).withClusterGroup("first", "fra"),
+                        aPolicy("p").dividing(Division.Pack).onClusters("fra"))) {
+            Plan plan =
+                    decide(
+                            aFleet(
+                                    aCluster("fra").withStorageClass("fast", "gp3"),
+                                    aCluster("lon").withStorageClass("fast", "gp3")),
+                            aStatefulSet("orders")
+                                    .mounting("data-orders-0", "fast", "10Gi")
+                                    .placedOn("fra", 1)
+                                    .withPrimaryOn("fra")
+                                    .requestWith(policy));
+
+            assertThat(verdict(plan, "lon").allowsWithData()).isFalse();
+            assertThat(verdict(plan, "lon").isBarred()).isTrue();
+        }
     }
 
     @Test

@@ -178,7 +178,9 @@ final class DrainWaiter {
         }
         return decision.verdicts().stream()
                 .filter(verdict -> !verdict.refusedBy().isEmpty())
-                .sorted(Comparator.comparing(verdict -> verdict.refusedBy().equals("affinity")))
+                .sorted(
+                        Comparator.comparing(
+                                verdict -> verdict.refusedBy().equals(PlacementVerdict.LEFT_OUT)))
                 .map(PlacementVerdict::reason)
                 .findFirst()
                 .orElse("no better placement was found");

@@ -38,6 +38,11 @@ public record PlacementVerdict(
     /** The {@code refusedBy} of a cluster with a taint that the policy does not tolerate. */
     public static final String TAINTED = "taint";
 
+    /**
+     * The {@code refusedBy} of a cluster that the policy's affinity, groups or weights leave out.
+     */
+    public static final String LEFT_OUT = "affinity";
+
     /** The {@code refusedBy} of a cluster that is not ready. */
     public static final String NOT_READY = "readiness";
 
@@ -72,13 +77,12 @@ public record PlacementVerdict(
         reason = MessageText.abbreviate(reason);
     }
 
-    /**
-     * Returns true if an administrator keeps the workload from the cluster, by a taint or through
-     * RBAC.
-     */
+    /** Returns true if a taint, RBAC or the policy itself keeps the workload from the cluster. */
     @JsonIgnore
     public boolean isBarred() {
-        return refusedBy.equals(NOT_PERMITTED) || refusedBy.equals(TAINTED);
+        return refusedBy.equals(NOT_PERMITTED)
+                || refusedBy.equals(TAINTED)
+                || refusedBy.equals(LEFT_OUT);
     }
 
     /**
@@ -95,6 +99,16 @@ public record PlacementVerdict(
      */
     public boolean lacksRoom() {
         return ROOM_FILTERS.contains(refusedBy);
+    }
+
+    /**
+     * Returns the verdict for a cluster that the policy leaves out. That outranks a lack of data or
+     * room, which a reader would take for the only obstacle.
+     */
+    public PlacementVerdict leftOut(String cause) {
+        return allowsWithData() || lacksRoom()
+                ? new PlacementVerdict(cluster, 0, -1, 0, List.of(), LEFT_OUT, cause)
+                : this;
     }
 
     /** Returns the verdict with its assigned replicas withdrawn. */

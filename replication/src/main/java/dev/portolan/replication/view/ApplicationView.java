@@ -300,8 +300,8 @@ public record ApplicationView(
 
     /**
      * Returns the reason why the workload must not move to a member by itself: the member is
-     * drained or tainted, or the policy's author may no longer use it. A move that has begun goes
-     * on.
+     * drained, tainted or left out by the policy, or its author may no longer use it. A move that
+     * has begun goes on.
      */
     public Optional<String> barrierTo(ClusterName member) {
         if (isGrantedTo(member) || application.status().primary().equals(Optional.of(member))) {

@@ -9,6 +9,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 
+import dev.portolan.model.fixture.ExternalPrograms;
+import dev.portolan.model.fixture.LoopbackPorts;
 import dev.portolan.model.volume.BackupProblem.Reason;
 import dev.portolan.model.volume.BucketAccess;
 import dev.portolan.model.volume.S3Bucket;
@@ -31,8 +33,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Tests the S3 client against SeaweedFS, and against a server that fails on purpose. */
 @Timeout(120)
@@ -133,6 +137,84 @@ class S3ObjectStoreIT {
                     store -> store.put("key", file, Optional.empty()),
                     Reason.BucketUnreachable);
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void aBucketOverTlsNeedsItsAuthority() throws Exception {
+        Path certificate = directory.resolve("tls.crt");
+        Path key = directory.resolve("tls.key");
+        List<String> openssl =
+                new ArrayList<>(
+                        List.of(
+                                ExternalPrograms.require("openssl").toString(),
+                                "req",
+                                "-x509",
+                                "-nodes",
+                                "-subj",
+                                "/CN=bucket",
+                                "-addext",
+                                "subjectAltName=IP:127.0.0.1"));
+        openssl.addAll(
+                List.of(
+                        "-newkey",
+                        "rsa:2048",
+                        "-keyout",
+                        key.toString(),
+                        "-out",
+                        certificate.toString()));
+        assertThat(
+                        new ProcessBuilder(openssl)
+                                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                                .start()
+                                .waitFor())
+                .isZero();
+        int port = LoopbackPorts.allocate();
+        Function<String, BucketAccess> trusting =
+                authority ->
+                        new BucketAccess(
+                                new S3Bucket(
+                                        "https://127.0.0.1:" + port,
+                                        "",
+                                        "secure",
+                                        "",
+                                        authority,
+                                        Optional.empty()),
+                                SeaweedFs.USER,
+                                SeaweedFs.PASSWORD,
+                                SeaweedFs.KEY);
+
+        try (var server =
+                        new SeaweedFs(
+                                directory.resolve("server"),
+                                "-s3.port.https=" + port,
+                                "-s3.cert.file=" + certificate,
+                                "-s3.key.file=" + key);
+                var store =
+                        new S3ObjectStore(trusting.apply(Files.readString(certificate)), TIMEOUT)) {
+            server.createBucket("secure", Optional.empty());
+            store.put("object", certificate, Optional.empty());
+            Path copy = Files.createFile(directory.resolve("copy"));
+            store.get(store.list("").getFirst(), copy);
+
+            assertThat(copy).hasSameBinaryContentAs(certificate);
+            assertFails(
+                    trusting.apply(""), stranger -> stranger.list(""), Reason.BucketUnreachable);
+        }
+    }
+
+    @Test
+    void aUserWhoMayNotReadVersionsListsWithoutThem() throws IOException {
+        // Only the plain list gets this far, and its failure has a reason of its own.
+        assertFailsOn(
+                exchange -> {
+                    exchange.sendResponseHeaders(
+                            exchange.getRequestURI().getQuery().contains("version") ? 403 : 507,
+                            -1);
+                    exchange.close();
+                },
+                store -> store.list(""),
+                Reason.BucketFull);
     }
 
     @ParameterizedTest

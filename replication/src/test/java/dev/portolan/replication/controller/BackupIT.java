@@ -267,6 +267,16 @@ class BackupIT {
         awaitListed(1);
     }
 
+    @Test
+    void aMissingSecretIsReportedUntilItIsBack() throws Exception {
+        federation.editSpec(BackupLocation.key("first"), spec -> spec.put("secretName", "absent"));
+        awaitBackedUp("InvalidSecret");
+
+        federation.editSpec(BackupLocation.key("first"), spec -> spec.put("secretName", "first"));
+
+        awaitBackedUp("Stored");
+    }
+
     private RecoveryOperation.Status run(String fields) {
         String name = "operation-" + ++count;
         federation.request(name, fields);

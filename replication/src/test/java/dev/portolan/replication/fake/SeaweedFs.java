@@ -36,7 +36,7 @@ public final class SeaweedFs implements AutoCloseable {
     private Process process;
 
     /** Starts the server, and waits until it stores objects. */
-    public SeaweedFs(Path directory) throws IOException {
+    public SeaweedFs(Path directory, String... options) throws IOException {
         this.directory = Files.createDirectories(directory);
         Path users =
                 Files.writeString(
@@ -74,6 +74,7 @@ public final class SeaweedFs implements AutoCloseable {
                         "s3.port.grpc")) {
             command.add("-" + part + "=" + LoopbackPorts.allocate());
         }
+        command.addAll(List.of(options));
         client =
                 S3Client.builder()
                         .httpClientBuilder(UrlConnectionHttpClient.builder())

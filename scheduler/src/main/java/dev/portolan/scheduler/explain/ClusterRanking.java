@@ -98,6 +98,11 @@ public final class ClusterRanking {
         if (context.hasFailedOn(cluster)) {
             return Optional.of("no replica stayed ready in " + context.member(cluster).name());
         }
+        return explainLeftOut(cluster);
+    }
+
+    /** Returns the reason why the policy's weights or groups never give a cluster a replica. */
+    Optional<String> explainLeftOut(int cluster) {
         PlacementPolicy policy = context.request().policy();
         MemberCluster member = context.member(cluster);
         if (isUnweighted(policy.spec().replicas(), member)) {

@@ -177,14 +177,20 @@ public final class PlanExplainer {
                                         round(value),
                                         Math.round(weight * 100) / 100.0,
                                         score.explain(context, cluster))));
-        return new PlacementVerdict(
-                context.member(cluster).name(),
-                allocation.share(cluster),
-                isCapacityRelevant(cluster) ? context.fit().maxPods(cluster) : -1,
-                round(ranking.totalScore(cluster)),
-                scores,
-                isChosen || refusedBy == null ? "" : refusedBy.name(),
-                isChosen ? explainChosen(cluster) : explainNotChosen(cluster, lowestChosenScore));
+        var verdict =
+                new PlacementVerdict(
+                        context.member(cluster).name(),
+                        allocation.share(cluster),
+                        isCapacityRelevant(cluster) ? context.fit().maxPods(cluster) : -1,
+                        round(ranking.totalScore(cluster)),
+                        scores,
+                        isChosen || refusedBy == null ? "" : refusedBy.name(),
+                        isChosen
+                                ? explainChosen(cluster)
+                                : explainNotChosen(cluster, lowestChosenScore));
+        return isChosen
+                ? verdict
+                : ranking.explainLeftOut(cluster).map(verdict::leftOut).orElse(verdict);
     }
 
     /** Returns false for an unused cluster that was rejected before its capacity was checked. */

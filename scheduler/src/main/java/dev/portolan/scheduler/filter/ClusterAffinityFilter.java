@@ -1,6 +1,7 @@
 package dev.portolan.scheduler.filter;
 
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.policy.ClusterAffinity;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.LabelSelector;
@@ -16,7 +17,7 @@ import java.util.BitSet;
 public final class ClusterAffinityFilter implements ClusterFilter {
     @Override
     public String name() {
-        return "affinity";
+        return PlacementVerdict.LEFT_OUT;
     }
 
     @Override
