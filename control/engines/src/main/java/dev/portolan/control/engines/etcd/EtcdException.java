@@ -59,7 +59,16 @@ final class EtcdException extends RuntimeException {
                             + " --quota-backend-bytes, then run etcdctl alarm disarm",
                     failure);
         }
-        if (code == Status.Code.PERMISSION_DENIED || cause.contains("user name is empty")) {
+        if (cause.contains("user name is empty")) {
+            return new EtcdException(
+                    Kind.DENIED,
+                    ("etcd at %s denies access, because it finds no user name: its access control"
+                         + " needs etcd 3.2 or newer with --client-cert-auth, and a client"
+                         + " certificate with a common name")
+                            .formatted(endpoint),
+                    failure);
+        }
+        if (code == Status.Code.PERMISSION_DENIED) {
             return new EtcdException(
                     Kind.DENIED,
                     "etcd at %s denies access (%s): give the user in the client certificate's common name readwrite on the prefix"
