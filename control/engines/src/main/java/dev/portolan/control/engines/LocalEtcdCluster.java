@@ -109,14 +109,14 @@ public final class LocalEtcdCluster implements AutoCloseable {
                                 "--listen-peer-urls=" + peerUrl(member),
                                 "--initial-advertise-peer-urls=" + peerUrl(member),
                                 "--initial-cluster=" + initialCluster(),
-                                "--listen-metrics-urls=" + metricsUrl(member),
-                                "--logger=zap",
-                                "--log-level=warn"));
+                                "--listen-metrics-urls=" + metricsUrl(member)));
         command.addAll(flags);
         var builder =
                 new ProcessBuilder(command)
                         .redirectErrorStream(true)
                         .redirectOutput(Redirect.appendTo(logFile(member).toFile()));
+        // etcd 3.3 rejects these as flags, but ignores them as variables.
+        builder.environment().putAll(Map.of("ETCD_LOGGER", "zap", "ETCD_LOG_LEVEL", "warn"));
         processes.computeIfAbsent(member, _ -> launch(builder));
     }
 
