@@ -7,20 +7,24 @@ import dev.portolan.model.fixture.ExternalPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** A runner of bash scripts, with a directory as their home and no variables but the given ones. */
-record Shell(Path directory, Map<String, String> environment) {
+record Shell(Path directory, Map<String, String> environment, Duration timeout) {
+    Shell(Path directory, Map<String, String> environment) {
+        this(directory, environment, Duration.ofMinutes(3));
+    }
+
     /** Returns the output and errors of a script, which must succeed. */
     String run(String script, Object... arguments) throws IOException, InterruptedException {
         Path log = Files.createTempFile(directory, ".shell", ".log");
         Process process = start(log, script, arguments);
         try {
-            boolean ended = process.waitFor(3, TimeUnit.MINUTES);
+            boolean ended = process.waitFor(timeout);
             assertThat(ended && process.exitValue() == 0)
                     .as("%s succeeds:%n%s", script, Files.readString(log))
                     .isTrue();
