@@ -147,7 +147,11 @@ public final class DemoFederation implements AutoCloseable {
                                 plan.fixedPorts(),
                                 clock,
                                 random)
-                        .start(options.nodes(), PortolanConfig.Telemetry.DEFAULTS, lifecycle);
+                        .start(
+                                options.nodes(),
+                                PortolanConfig.Telemetry.DEFAULTS,
+                                PortolanNode.LoopTiming.DEMO,
+                                lifecycle);
         PortolanNode firstNode = nodes.getFirst();
         Kubeconfig kubeconfig =
                 new Kubeconfig(

@@ -66,7 +66,10 @@ record DemoNodes(
      * closes them.
      */
     List<PortolanNode> start(
-            int count, PortolanConfig.Telemetry telemetry, ComponentLifecycle lifecycle)
+            int count,
+            PortolanConfig.Telemetry telemetry,
+            PortolanNode.LoopTiming timing,
+            ComponentLifecycle lifecycle)
             throws IOException, InterruptedException {
         List<PortolanConfig.Peer> peers = allocatePeers(count);
         // Create the encryption key and the certificate authority first; nodes that start
@@ -81,7 +84,7 @@ record DemoNodes(
                         executor.submit(() ->
                                 lifecycle.add(
                                         config.node().name(),
-                                        PortolanNode.start(config, environment()))));
+                                        PortolanNode.start(config, environment(timing)))));
             }
             for (Future<PortolanNode> node : starting) {
                 nodes.add(node.get());
@@ -95,11 +98,11 @@ record DemoNodes(
         return nodes;
     }
 
-    private PortolanNode.Environment environment() {
+    private PortolanNode.Environment environment(PortolanNode.LoopTiming timing) {
         return new PortolanNode.Environment(
                 vertx,
                 new BearerTokens(Map.of(token, UserIdentity.administrator("demo"))),
-                PortolanNode.LoopTiming.DEMO,
+                timing,
                 clock,
                 random);
     }

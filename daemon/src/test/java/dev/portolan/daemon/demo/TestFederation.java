@@ -76,7 +76,17 @@ public final class TestFederation implements AutoCloseable {
     public static TestFederation start(
             SimulatedFleetSpec plan, int controlNodes, PortolanConfig.Telemetry telemetry)
             throws Exception {
-        TestFederation federation = new TestFederation(plan, controlNodes, telemetry);
+        return start(plan, controlNodes, telemetry, PortolanNode.LoopTiming.DEMO);
+    }
+
+    /** Starts a federation whose control nodes also have this timing. */
+    public static TestFederation start(
+            SimulatedFleetSpec plan,
+            int controlNodes,
+            PortolanConfig.Telemetry telemetry,
+            PortolanNode.LoopTiming timing)
+            throws Exception {
+        TestFederation federation = new TestFederation(plan, controlNodes, telemetry, timing);
         try {
             federation.joinMembers();
             return federation;
@@ -87,7 +97,10 @@ public final class TestFederation implements AutoCloseable {
     }
 
     private TestFederation(
-            SimulatedFleetSpec plan, int controlNodes, PortolanConfig.Telemetry telemetry)
+            SimulatedFleetSpec plan,
+            int controlNodes,
+            PortolanConfig.Telemetry telemetry,
+            PortolanNode.LoopTiming timing)
             throws Exception {
         try {
             files = lifecycle.add("files", DemoFiles.create());
@@ -110,7 +123,7 @@ public final class TestFederation implements AutoCloseable {
                                     false,
                                     clock,
                                     random)
-                            .start(controlNodes, telemetry, lifecycle);
+                            .start(controlNodes, telemetry, timing, lifecycle);
             for (PortolanNode node : nodes) {
                 clients.add(lifecycle.add("client", client(node, TOKEN)));
             }

@@ -1,6 +1,5 @@
 package dev.portolan.daemon.federation;
 
-import static dev.portolan.daemon.federation.FakeMirroredStorage.SYNC_DURATION;
 import static dev.portolan.daemon.federation.FakeMirroredStorage.VOLUME;
 import static dev.portolan.daemon.federation.MirroredMember.CLAIM;
 import static dev.portolan.daemon.federation.MirroredMember.SHOP;
@@ -10,8 +9,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.portolan.cli.client.ControlClient;
 import dev.portolan.cli.recovery.ProtectionReport;
+import dev.portolan.config.PortolanConfig;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.daemon.federation.FakeMirroredStorage.Site;
+import dev.portolan.daemon.node.PortolanNode.LoopTiming;
+import dev.portolan.members.MembersOptions;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
@@ -19,6 +21,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.replication.ReplicationOptions;
 import dev.portolan.replication.csiaddons.StorageKind;
 import dev.portolan.replication.mover.PeerAuthority;
 import dev.portolan.simulator.SimulatedFleetSpec;
@@ -39,12 +42,14 @@ import java.util.Optional;
 
 /**
  * Tests the csi-addons engine with a real control node, two real API servers and real volume
- * agents. The storage is a {@link FakeMirroredStorage}; no CSI driver takes part.
+ * agents. One story runs over simulated storage, and over two real Ceph clusters. In both, {@link
+ * FakeMirroredStorage} plays the csi-addons controllers; no CSI driver takes part.
  */
-@Timeout(300)
 @Tag("long")
 class CsiAddonsIT {
     private static final int NETWORK_OCTET = 57;
+    private static final String EAST_ADDRESS = "192.0.2.1";
+    private static final String WEST_ADDRESS = "192.0.2.2";
 
     private static final String POLICY =
             """
@@ -54,7 +59,7 @@ class CsiAddonsIT {
             kind: ReplicationPolicy
             metadata: {name: mirrored}
             spec:
-              rpo: 5900ms
+              rpo: %dms
               fencing: {leaseTtl: 3s}
               csiAddons: {members: [east, west], volumeReplicationClass: every-second, networkFenceClass: blocklist}
             """;
@@ -90,32 +95,77 @@ class CsiAddonsIT {
                   spec: {storageClassName: mirrored, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
             """;
 
+    /**
+     * The speed of a storage system.
+     *
+     * @param tick the pause between the rounds of the controllers and the pod
+     * @param patience the time that one step of the story may take
+     */
+    private record Pace(Duration rpo, Duration tick, Duration patience) {
+        static final Pace SIMULATED =
+                new Pace(Duration.ofMillis(5900), Duration.ofMillis(150), Duration.ofSeconds(30));
+
+        /** Ceph updates an image's status, and looks for a new primary, every 30 seconds. */
+        static final Pace CEPH =
+                new Pace(Duration.ofMinutes(2), Duration.ofSeconds(1), Duration.ofMinutes(5));
+    }
+
+    private Pace pace;
     private TestFederation federation;
     private FakeMirroredStorage storage;
+    private int operations;
 
     @Test
-    void drivesMirroredStorageThroughARelocationAndAFailover(@TempDir Path home) throws Exception {
+    @Timeout(300)
+    void drivesSimulatedStorage(@TempDir Path home) throws Exception {
+        pace = Pace.SIMULATED;
+        movesAndFailsOver(SimulatedImage.pair(), home);
+    }
+
+    @Test
+    @Timeout(1500)
+    void drivesCephRbd(@TempDir Path home) throws Exception {
+        pace = Pace.CEPH;
+        try (var east = new CephSite(home.resolve("ceph-east"), EAST_ADDRESS);
+                var west = new CephSite(home.resolve("ceph-west"), WEST_ADDRESS)) {
+            CephSite.startPeers(east, west);
+            movesAndFailsOver(List.of(new RbdImage(east, west), new RbdImage(west, east)), home);
+        }
+    }
+
+    private void movesAndFailsOver(List<MirroredImage> images, Path home) throws Exception {
         PeerAuthority authority = PeerAuthority.create(Instant.now());
-        try (var east = new MirroredMember("east", "192.0.2.1/32", home, authority);
-                var west = new MirroredMember("west", "192.0.2.2/32", home, authority);
-                var started =
-                        TestFederation.start(
-                                SimulatedFleetSpec.demo().first(1).onFreePorts(NETWORK_OCTET), 1)) {
+        try (var east = new MirroredMember("east", EAST_ADDRESS + "/32", home, authority);
+                var west = new MirroredMember("west", WEST_ADDRESS + "/32", home, authority);
+                var started = startFederation()) {
             federation = started;
             join(east, west);
-            try (var fake = new FakeMirroredStorage(east, west)) {
+            try (var fake = new FakeMirroredStorage(east, west, images, pace.tick())) {
                 storage = fake;
                 protectsOnceBothMembersHaveCsiAddons(east, west);
                 reportsTheAgeOfTheCopyAndKeepsItsEngine();
                 refuses("Drill", "target: west");
                 refuses("Restore", "acceptDataLoss: true, restore: {generation: 1}");
+                relocatesWithoutLoss(fake.first, fake.second);
+                bindsTheVolumeWithoutAFence(fake.second);
+                // At once: Ceph resumes copying only up to 30 seconds after a promotion.
+                relocatesWithoutLoss(fake.second, fake.first);
                 resumesAfterACancelledMove(fake.first, fake.second);
-                relocatesWithoutLoss(fake.second);
-                failsOverOnceTheFenceHolds(fake.second, fake.first);
-                resyncsTheOldPrimaryOnlyAfterADiscard(fake.second, fake.first);
+                failsOverOnceTheFenceHolds(fake.first, fake.second);
+                resyncsTheOldPrimaryOnlyAfterADiscard(fake.first, fake.second);
             }
             assertThat(storage.violations).isEmpty();
         }
+    }
+
+    private TestFederation startFederation() throws Exception {
+        return TestFederation.start(
+                SimulatedFleetSpec.demo().first(1).onFreePorts(NETWORK_OCTET),
+                1,
+                PortolanConfig.Telemetry.DEFAULTS,
+                new LoopTiming(
+                        MembersOptions.DEMO,
+                        ReplicationOptions.DEMO.withStepDownTimeout(pace.patience())));
     }
 
     private void join(MirroredMember... members) throws IOException {
@@ -151,7 +201,7 @@ class CsiAddonsIT {
 
     private void protectsOnceBothMembersHaveCsiAddons(MirroredMember... members)
             throws IOException {
-        federation.apply(Namespace.NONE, POLICY);
+        applyPolicy();
         federation.apply(SHOP, APPLICATION);
         for (MirroredMember member : members) {
             awaitReason(member.name + " has no VolumeReplicationClass every-second");
@@ -162,6 +212,10 @@ class CsiAddonsIT {
                 .isEqualTo("Retain");
     }
 
+    private void applyPolicy() {
+        federation.apply(Namespace.NONE, POLICY.formatted(pace.rpo().toMillis()));
+    }
+
     private void reportsTheAgeOfTheCopyAndKeepsItsEngine() {
         storage.mirrors = false;
         patch(
@@ -170,14 +224,15 @@ class CsiAddonsIT {
                 "mirrored",
                 "{\"spec\": {\"csiAddons\": null}}");
         eventually(() -> {
+            MirroredImage.Sync sync = storage.first.lastSync;
             assertThat(status().replicas().getFirst().cutTime())
-                    .contains(storage.first.lastSync.minus(SYNC_DURATION));
+                    .contains(sync.time().minus(sync.duration()));
             assertThat(status().conditions())
                     .extracting(Condition::reason)
                     .contains("EngineChanged");
         });
         storage.mirrors = true;
-        federation.apply(Namespace.NONE, POLICY);
+        applyPolicy();
     }
 
     private void refuses(String type, String fields) {
@@ -192,21 +247,26 @@ class CsiAddonsIT {
     }
 
     private void resumesAfterACancelledMove(Site primary, Site target) {
-        storage.mirrors = false;
+        storage.completesDemotions = false;
         String operation = request("Relocate", "target: " + target.member.name);
         eventually(() -> assertThat(primary.isPrimary).isFalse());
 
         ControlClient.require(federation.client().send("DELETE", operation, "", ""), operation);
-        eventually(() -> assertThat(status().epoch().value()).isEqualTo(2));
-        storage.mirrors = true;
+        eventually(() -> assertThat(status().epoch().value()).isEqualTo(4));
+        storage.completesDemotions = true;
         awaitProtectedOn(primary);
     }
 
-    private void relocatesWithoutLoss(Site to) {
+    private void relocatesWithoutLoss(Site from, Site to) {
+        List<String> written = from.writes;
         request("Relocate", "target: " + to.member.name);
         awaitProtectedOn(to);
 
         assertThat(status().lastRecovery().orElseThrow().lostAfter()).isEmpty();
+        assertThat(to.writes).containsAll(written).containsAll(from.writes);
+    }
+
+    private void bindsTheVolumeWithoutAFence(Site to) {
         assertThat(
                         to.member.find(
                                 StorageKind.NetworkFence,
@@ -226,11 +286,14 @@ class CsiAddonsIT {
 
     private void failsOverOnceTheFenceHolds(Site from, Site to) {
         storage.fencingWorks = false;
+        awaitNextCopy();
         from.isDown = true;
+        int written = from.writes.size();
+        eventually(() -> assertThat(from.writes).hasSizeGreaterThan(written + 1));
         from.member.stopAgent();
         request("Failover", "acceptDataLoss: true, target: " + to.member.name);
 
-        awaitReason("waiting for NetworkFence portolan-west-blocklist: no monitor responds");
+        awaitReason("waiting for NetworkFence portolan-east-blocklist: no monitor responds");
         storage.fencingWorks = true;
         eventually(() -> assertThat(status().primary()).contains(new ClusterName(to.member.name)));
 
@@ -244,12 +307,12 @@ class CsiAddonsIT {
 
     private void resyncsTheOldPrimaryOnlyAfterADiscard(Site old, Site primary) {
         List<String> unreplicated = old.writes;
-        assertThat(old.isFenced).isTrue();
         old.isDown = false;
+        assertThat(primary.image.admitsPeer()).isFalse();
         old.member.startAgent();
 
         awaitReason("until you run `portolan dr discard`");
-        eventually(() -> assertThat(old.isFenced).isFalse());
+        eventually(() -> assertThat(primary.image.admitsPeer()).isTrue());
         assertThat(old.isPrimary).isFalse();
         assertThat(old.writes).isEqualTo(unreplicated);
         assertThat(status().replicas().getFirst().verified()).isFalse();
@@ -257,17 +320,18 @@ class CsiAddonsIT {
                 .singleElement()
                 .extracting(ProtectionReport::describe)
                 .asString()
-                .startsWith("west kept them from epoch 3 in its claims");
+                .startsWith("east kept them from epoch 4 in its claims");
 
+        List<String> written = primary.writes;
         storage.mayResync = true;
         patch(
                 ResourceType.PROTECTED_APPLICATIONS,
                 SHOP,
                 "db",
-                "{\"spec\": {\"discard\": [{\"group\": \"default\", \"epoch\": 3}]}}");
+                "{\"spec\": {\"discard\": [{\"group\": \"default\", \"epoch\": 4}]}}");
         awaitProtectedOn(primary);
         assertThat(status().divergences()).isEmpty();
-        assertThat(old.writes).doesNotContain(unreplicated.getLast());
+        assertThat(old.writes).containsAll(written).doesNotContain(unreplicated.getLast());
         assertThat(
                         old.member
                                 .find(StorageKind.VolumeReplication, SHOP, CLAIM)
@@ -277,7 +341,8 @@ class CsiAddonsIT {
 
     /** Creates a RecoveryOperation, and returns its path. */
     private String request(String type, String fields) {
-        String name = type.toLowerCase(Locale.ROOT);
+        operations++;
+        String name = type.toLowerCase(Locale.ROOT) + "-" + operations;
         federation.apply(
                 SHOP,
                 """
@@ -297,9 +362,15 @@ class CsiAddonsIT {
             assertThat(status.primary())
                     .as(status.reason())
                     .isEqualTo(Optional.of(new ClusterName(site.member.name)));
-            assertThat(site.writes).anyMatch(write -> write.startsWith(site.member.name));
+            assertThat(site.writes).last().asString().startsWith(site.member.name);
             assertThat(site.member.hasPod).isTrue();
         });
+    }
+
+    private void awaitNextCopy() {
+        Instant start = Instant.now();
+        eventually(() ->
+                assertThat(status().replicas().getFirst().cutTime().orElseThrow()).isAfter(start));
     }
 
     private void awaitReason(String text) {
@@ -307,7 +378,7 @@ class CsiAddonsIT {
     }
 
     private void eventually(ThrowingRunnable assertion) {
-        await().atMost(Duration.ofSeconds(30))
+        await().atMost(pace.patience())
                 .failFast(() -> assertThat(storage.violations).isEmpty())
                 .untilAsserted(assertion);
     }

@@ -16,8 +16,6 @@ import dev.portolan.model.resource.Namespace;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,13 +26,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A test double of one volume that two storage systems mirror, of the csi-addons controllers in
- * front of them, and of the parts of Kubernetes that bind and attach the volume for one pod. It
- * does whatever it is asked, as the real ones would, and records each unsafe request.
+ * A test double of the csi-addons controllers in front of a {@link MirroredImage}, and of the parts
+ * of Kubernetes that bind and attach the volume for one pod. It does whatever it is asked, as the
+ * real ones would, and records each unsafe request.
  */
 final class FakeMirroredStorage implements AutoCloseable {
     static final String VOLUME = "pvc-1";
-    static final Duration SYNC_DURATION = Duration.ofMillis(1500);
 
     /** The duration of slow steps. It exceeds the agent's retry interval, so that haste shows. */
     private static final Duration DELAY = Duration.ofMillis(800);
@@ -61,24 +58,28 @@ final class FakeMirroredStorage implements AutoCloseable {
     /** One member's side. Only the double's thread changes it, except for {@code isDown}. */
     static final class Site {
         final MirroredMember member;
+        final MirroredImage image;
 
-        /** Whether the controllers and the mirroring have stopped. The pod goes on writing. */
+        /**
+         * Whether the controllers have stopped, and the site is cut off. The pod goes on writing.
+         */
         volatile boolean isDown;
 
         volatile List<String> writes = List.of();
         volatile boolean isPrimary;
         volatile boolean isFenced;
-        volatile Instant lastSync = Instant.EPOCH;
+        volatile MirroredImage.Sync lastSync = new MirroredImage.Sync(Instant.EPOCH, Duration.ZERO);
 
         private boolean isAttached;
-        private boolean hasForked;
-        private boolean isResyncing;
+        private boolean isConnected = true;
+        private boolean hasResynced;
         private Instant podSeen = Instant.EPOCH;
         private long requestGeneration;
         private Instant requested = Instant.EPOCH;
 
-        private Site(MirroredMember member) {
+        private Site(MirroredMember member, MirroredImage image) {
             this.member = member;
+            this.image = image;
         }
     }
 
@@ -86,17 +87,24 @@ final class FakeMirroredStorage implements AutoCloseable {
     final Site second;
     final Set<String> violations = new CopyOnWriteArraySet<>();
 
+    /** Whether the storage takes snapshots, and its progress is reported. */
     volatile boolean mirrors = true;
+
+    volatile boolean completesDemotions = true;
     volatile boolean fencingWorks = true;
     volatile boolean mayResync;
 
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
     private boolean isProvisioned;
 
-    FakeMirroredStorage(MirroredMember one, MirroredMember other) {
-        first = new Site(one);
-        second = new Site(other);
-        var _ = thread.scheduleWithFixedDelay(this::tick, 0, 150, TimeUnit.MILLISECONDS);
+    /** Starts the double, which pauses for {@code tick} between its rounds. */
+    FakeMirroredStorage(
+            MirroredMember one, MirroredMember other, List<MirroredImage> images, Duration tick) {
+        first = new Site(one, images.getFirst());
+        second = new Site(other, images.getLast());
+        var _ =
+                thread.scheduleWithFixedDelay(
+                        this::tick, 0, tick.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void tick() {
@@ -113,14 +121,17 @@ final class FakeMirroredStorage implements AutoCloseable {
 
     private void step(Site site, Site peer) {
         MirroredMember member = site.member;
+        if (site.isConnected == site.isDown) {
+            site.isConnected = !site.isConnected;
+            site.image.setConnected(site.isConnected);
+        }
         if (member.isWritable()) {
             require(site.isPrimary, member.name + " is writable before its promotion");
             if (site.isAttached) {
-                var writes = new ArrayList<>(site.writes);
-                writes.add(member.name + " " + Instant.now());
-                site.writes = List.copyOf(writes);
+                site.image.append(member.name + " " + Instant.now());
             }
         }
+        site.writes = site.image.read();
         if (site.isDown) {
             site.podSeen = Instant.now();
         } else {
@@ -185,6 +196,7 @@ final class FakeMirroredStorage implements AutoCloseable {
     private void provision(Site site) {
         require(!isProvisioned, site.member.name + " got a new, empty volume");
         isProvisioned = true;
+        site.image.create();
         site.isPrimary = true;
         site.member.apply(CLAIM_AND_VOLUME);
         String uid = site.member.find(PersistentVolumeClaim, SHOP, CLAIM).orElseThrow().uid();
@@ -210,9 +222,9 @@ final class FakeMirroredStorage implements AutoCloseable {
             if (!site.isPrimary && !promote(site, peer)) {
                 return;
             }
-            mirror(site, peer, status);
+            mirror(site, status);
         } else {
-            degraded = !demote(site, peer, autoResync);
+            degraded = !demote(site, autoResync);
         }
         status.put("state", wantsPrimary ? "Primary" : "Secondary");
         status.put("observedGeneration", generation);
@@ -221,7 +233,7 @@ final class FakeMirroredStorage implements AutoCloseable {
                 List.of(
                         condition("Completed", true, generation),
                         condition("Degraded", degraded, generation),
-                        condition("Resyncing", site.isResyncing, generation)));
+                        condition("Resyncing", degraded, generation)));
         setStatus(site.member, path(VolumeReplication, SHOP, CLAIM), status);
     }
 
@@ -230,51 +242,54 @@ final class FakeMirroredStorage implements AutoCloseable {
         if (peer.isPrimary) {
             require(!peer.member.isWritable(), "a promotion is forced while the peer writes");
             require(peer.isFenced, "a promotion is forced before the NetworkFence has succeeded");
-            peer.hasForked = true;
         } else {
             require(site.writes.containsAll(peer.writes), "a promotion overtakes the last copy");
         }
-        site.isPrimary = hasPassed(site.requested, DELAY);
-        site.isResyncing = false;
+        if (hasPassed(site.requested, DELAY)) {
+            site.image.promote();
+            site.writes = site.image.read();
+            site.isPrimary = true;
+            site.hasResynced = false;
+        }
         return site.isPrimary;
     }
 
-    private void mirror(Site site, Site peer, Map<String, Object> status) {
-        if (mirrors && !peer.isDown && !peer.isPrimary && !peer.hasForked) {
-            peer.writes = site.writes;
-            site.lastSync = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-            status.put("lastSyncTime", site.lastSync.toString());
-            status.put("lastSyncDuration", SYNC_DURATION.toMillis() / 1000.0 + "s");
+    private void mirror(Site site, Map<String, Object> status) {
+        if (mirrors) {
+            site.image.mirror();
+            site.image
+                    .lastSync()
+                    .ifPresent(sync -> {
+                        site.lastSync = sync;
+                        status.put("lastSyncTime", sync.time().toString());
+                        status.put("lastSyncDuration", sync.duration().toMillis() / 1000.0 + "s");
+                    });
         }
     }
 
-    /** Returns true once neither side is primary, and both have the same content. */
-    private boolean demote(Site site, Site peer, boolean autoResync) {
-        require(!site.isPrimary || !site.isAttached, "a volume is demoted while it is attached");
-        site.isPrimary = false;
-        if (autoResync && site.hasForked) {
-            site.writes = List.of();
-            site.hasForked = false;
-            site.isResyncing = true;
+    /** Returns true once the storage reports that the peer has the last write. */
+    private boolean demote(Site site, boolean autoResync) {
+        if (site.isPrimary) {
+            require(!site.isAttached, "a volume is demoted while it is attached");
+            site.image.demote();
+            site.isPrimary = false;
         }
-        boolean inSync =
-                mirrors && !peer.isPrimary && !site.hasForked && hasPassed(site.requested, DELAY);
-        if (inSync && site.writes.size() > peer.writes.size()) {
-            peer.writes = site.writes;
+        if (autoResync && !site.hasResynced) {
+            site.image.resync();
+            site.hasResynced = true;
         }
-        return inSync;
+        site.image.mirror();
+        return completesDemotions && site.image.reportsInSync();
     }
 
     private void fence(Site site, Site peer, Document fence) {
-        if (fencingWorks) {
-            boolean wasFenced = peer.isFenced;
-            peer.isFenced =
-                    fence.text("spec", "fenceState").equals("Fenced")
-                            && fence.at("spec", "cidrs")
-                                    .equals(Json.array(List.of(peer.member.cidr)));
-            require(
-                    peer.isFenced || !wasFenced || !peer.isAttached,
-                    "the fence is lifted while the volume is attached");
+        boolean fenced =
+                fence.text("spec", "fenceState").equals("Fenced")
+                        && fence.at("spec", "cidrs").equals(Json.array(List.of(peer.member.cidr)));
+        if (fencingWorks && fenced != peer.isFenced) {
+            require(fenced || !peer.isAttached, "the fence is lifted while the volume is attached");
+            site.image.setBlocked(peer.member.cidr, fenced);
+            peer.isFenced = fenced;
         }
         setStatus(
                 site.member,

@@ -137,7 +137,7 @@ final class MirrorPass {
             if (noLease.isPresent()) {
                 return noLease;
             }
-            replication.promote(ledger.epochSeen());
+            replication.promote(ledger.epochSeen(), environment.now());
         }
         return await(replications, VolumeReplication::isPrimary, "promote");
     }
@@ -205,9 +205,10 @@ final class MirrorPass {
         if (ledger.hasSteppedDown()) {
             return "";
         }
+        List<VolumeReplication> replications = replications();
         return awaitUnmount()
+                .or(() -> await(replications, each -> !each.awaitsFirstCopy(), "copy"))
                 .or(() -> {
-                    List<VolumeReplication> replications = replications();
                     replications.forEach(VolumeReplication::demote);
                     return await(replications, VolumeReplication::isDemotedAndInSync, "demote");
                 })

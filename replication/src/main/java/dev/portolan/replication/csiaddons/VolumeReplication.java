@@ -10,6 +10,7 @@ import dev.portolan.replication.ReplicationException;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -20,6 +21,7 @@ import java.util.function.Consumer;
 public final class VolumeReplication {
     private static final String GROUP = "portolan.dev/volume-group";
     private static final String PROMOTED_IN = "portolan.dev/promoted-in-epoch";
+    private static final String PRIMARY_SINCE = "portolan.dev/primary-since";
     private static final String DIVERGED = "portolan.dev/diverged";
     private static final String RESYNC_SINCE = "portolan.dev/resync-since";
 
@@ -62,11 +64,15 @@ public final class VolumeReplication {
     }
 
     /** Asks for a promotion, which csi-addons forces if the peer has not been demoted. */
-    public void promote(Epoch epoch) {
+    public void promote(Epoch epoch, Instant now) {
+        String since = annotation(PRIMARY_SINCE).orElseGet(now::toString);
         request(
                 "primary",
                 /* autoResync= */ false,
-                marks -> marks.put(PROMOTED_IN, epoch.toString()).remove(DIVERGED));
+                marks ->
+                        marks.put(PROMOTED_IN, epoch.toString())
+                                .put(PRIMARY_SINCE, since)
+                                .remove(DIVERGED));
     }
 
     /** Asks for a demotion that keeps the volume's content. */
@@ -102,7 +108,7 @@ public final class VolumeReplication {
                             .put("replicationState", state)
                             .put("autoResync", autoResync);
                     ObjectNode marks = root.withObject("/metadata/annotations");
-                    marks.put(GROUP, group.toString()).remove(RESYNC_SINCE);
+                    marks.put(GROUP, group.toString()).remove(List.of(PRIMARY_SINCE, RESYNC_SINCE));
                     annotate.accept(marks);
                 });
         if (!changed.equals(object)) {
@@ -144,8 +150,20 @@ public final class VolumeReplication {
     }
 
     /**
+     * Returns true if the peer has received no copy since the promotion. A demotion must wait for
+     * one: Ceph's peer resumes copying only while this side is primary, and otherwise reports both
+     * sides as in sync, although it lacks every write since the promotion.
+     */
+    public boolean awaitsFirstCopy() {
+        return annotation(PRIMARY_SINCE)
+                .map(Instant::parse)
+                .filter(since -> copyTime().filter(since::isBefore).isEmpty())
+                .isPresent();
+    }
+
+    /**
      * Returns true if the demotion is complete. The volume stays Degraded until the peer has its
-     * last write.
+     * last write, unless it was demoted while it {@link #awaitsFirstCopy}.
      */
     public boolean isDemotedAndInSync() {
         return isSecondary()
