@@ -41,8 +41,8 @@
 #define NEVER LLONG_MAX
 #define MAX_DEVICE_SECONDS 60
 #define DEVICE_PING_MILLIS 500
-// With less time left, a device that cannot reset so soon is no error: the pods are killed early.
-#define MAX_EARLY_MILLIS 6000
+// A device must accept this timeout. When a lease needs a shorter one than it has, the pods are killed early.
+#define SHORT_DEVICE_SECONDS 4
 
 // The earliest deadline of a lease with pods, as of this tick.
 static long long earliest;
@@ -168,20 +168,14 @@ static void for_each(const char *pattern, void (*action)(const char *)) {
 static const char *device_path;
 static int device = -1;
 
-static void report_device(const char *action) {
+// Says what failed. Returns false.
+static bool report_device(const char *action) {
     FILE *file = fopen("device.error.draft", "we");
-    if (file == NULL) return;
+    if (file == NULL) return false;
     fprintf(file, "cannot %s %s: %s", action, device_path, strerror(errno));
     fclose(file);
     rename("device.error.draft", "device.error");
-}
-
-// Stops the timer. A device with `nowayout` refuses that, and stays open.
-static void stop_device(void) {
-    int option = WDIOS_DISABLECARD;
-    if (device < 0 || (ioctl(device, WDIOC_SETOPTIONS, &option) != 0 && errno != ENOTTY)) return;
-    close(device);
-    device = -1;
+    return false;
 }
 
 // Restarts the timer with at most this timeout. Devices have their own limits, and may round up.
@@ -195,29 +189,40 @@ static bool set_device(int seconds) {
     return false;
 }
 
+// Starts the timer. The file device.started tells a successor that it runs.
+static bool start_device(void) {
+    struct watchdog_info info;
+    device = open(device_path, O_WRONLY | O_CLOEXEC);
+    if (device < 0) return report_device("open");
+    close(open("device.started", O_WRONLY | O_CREAT | O_CLOEXEC, 0644));
+    if (!set_device(SHORT_DEVICE_SECONDS)) return report_device("set a short timeout of");
+    // Without this feature, Linux stops the timer when this process dies.
+    errno = ENOTSUP;
+    if (ioctl(device, WDIOC_GETSUPPORT, &info) != 0 || !(info.options & WDIOF_MAGICCLOSE)) return report_device("use the magic close of");
+    return true;
+}
+
+// Stops the timer. A device with `nowayout` refuses that, and stays open.
+static void stop_device(void) {
+    int option = WDIOS_DISABLECARD;
+    if (device < 0 || (ioctl(device, WDIOC_SETOPTIONS, &option) != 0 && errno != ENOTTY) || write(device, "V", 1) < 0) return;
+    close(device);
+    device = -1;
+    unlink("device.started");
+}
+
 // The timeout is half of the time that is left, because Linux restarts the timer once more when this process dies.
 static void guard_with_device(void) {
     static long long pinged, timeout;
-    long long now = boot_millis(), left = earliest - now, seconds = (left - DEVICE_PING_MILLIS) / 2000;
+    long long now = boot_millis(), seconds = (earliest - now - DEVICE_PING_MILLIS) / 2000;
     if (seconds > MAX_DEVICE_SECONDS) seconds = MAX_DEVICE_SECONDS;
     if (seconds == timeout && now - pinged < DEVICE_PING_MILLIS) return;
     pinged = now;
     timeout = seconds;
-    if (earliest == NEVER) {
-        stop_device();
-    } else if (device < 0 && (device = open(device_path, O_WRONLY | O_CLOEXEC)) < 0) {
-        report_device("open");
-        return;
-    }
-    if (device < 0 || set_device(seconds)) {
-        unlink("device.error");
-        return;
-    }
-    if (left < MAX_EARLY_MILLIS) {
-        unguarded = earliest;
-    } else {
-        report_device("set half of the lease as the timeout of");
-    }
+    if (device < 0 && (earliest != NEVER || access("device.started", F_OK) == 0) && start_device()) unlink("device.error");
+    if (earliest == NEVER) stop_device();
+    if (device < 0 || set_device(seconds)) return;
+    if (seconds < SHORT_DEVICE_SECONDS) unguarded = earliest;
     ioctl(device, WDIOC_KEEPALIVE, NULL);
 }
 

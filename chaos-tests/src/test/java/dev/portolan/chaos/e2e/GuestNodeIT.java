@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Fencing and snapshots on a node with Debian's kernel, systemd and cgroup v2, which runs in QEMU
@@ -17,6 +19,7 @@ import java.util.Optional;
  */
 @EndToEnd
 @Tag("long")
+@Timeout(value = 60, unit = TimeUnit.MINUTES)
 class GuestNodeIT {
     private static final String GUEST = "beta-2";
     private static final Map<String, String> SLOW =

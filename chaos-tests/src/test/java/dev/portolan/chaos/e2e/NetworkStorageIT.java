@@ -6,6 +6,7 @@ import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.model.fixture.LabLayout;
 
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -16,6 +17,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * PostgreSQL on real CephFS and Gluster, which alpha and beta mount with FUSE below their hostPath
@@ -23,6 +25,7 @@ import java.util.Map;
  */
 @EndToEnd
 @Tag("long")
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
 class NetworkStorageIT {
     private static final String SERVER = "172.31.240.1";
     private static final String MOUNT = "/tmp/hostpath_pv";
@@ -110,6 +113,9 @@ class NetworkStorageIT {
         assertThat(recovery.lostCommits()).isZero();
         assertThat(postgres.status("lastRecovery.lostAfter")).isEmpty();
         assertThat(postgres.status("divergences")).isIn("", "[]");
+
+        eventually(() ->
+                assertThat(postgres.on(recovery.from()).run("get", "pvc", "-o", "name")).isEmpty());
 
         Instant moveTime = Instant.now();
         postgres.dr("relocate", "--to", recovery.from(), "--yes").success();

@@ -3,6 +3,7 @@ package dev.portolan.cli.join;
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.discovery.client.Cidr;
 import dev.portolan.model.cluster.Gateway;
+import dev.portolan.model.net.HostPort;
 
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -96,7 +97,6 @@ final class JoinAddresses {
     }
 
     private static String toUrlHost(InetAddress address) {
-        String text = address.getHostAddress();
-        return text.contains(":") ? "[" + text + "]" : text;
+        return HostPort.urlHost(address.getHostAddress());
     }
 }

@@ -267,7 +267,9 @@ public record RecoveryPlan(RecoveryOperation.Type type, List<Move> moves) {
         if (move.lostAfter().isEmpty() || move.from().isEmpty()) {
             return move.to().equals(move.from())
                     ? "none; it is already there"
-                    : "none; the application stops during the handover";
+                    : type == RecoveryOperation.Type.Failover
+                            ? "no synced write; both members mount the same volumes"
+                            : "none; the application stops during the handover";
         }
 
         Instant snapshotTime = move.lostAfter().get();

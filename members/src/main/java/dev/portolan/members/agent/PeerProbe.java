@@ -1,5 +1,7 @@
 package dev.portolan.members.agent;
 
+import dev.portolan.model.net.HostPort;
+
 import io.netty.channel.ConnectTimeoutException;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -52,11 +54,13 @@ public final class PeerProbe {
     Future<AgentStateMachine.Input> measure(LatencyPeer peer) {
         var target =
                 new RequestOptions()
-                        .setHost(peer.address())
+                        .setHost(HostPort.urlHost(peer.address()))
                         .setPort(peer.port())
                         .setURI("/healthz")
                         .putHeader("User-Agent", "portolan-agent");
-        return http.request(target)
+        // The client throws for an invalid host, which must not end the agent's loop.
+        return Future.succeededFuture(target)
+                .compose(http::request)
                 .compose(this::roundTripMillis)
                 .<AgentStateMachine.Input>map(
                         millis -> new AgentStateMachine.ProbeSucceeded(peer.name(), millis))

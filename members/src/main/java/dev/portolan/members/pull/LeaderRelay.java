@@ -163,7 +163,7 @@ public final class LeaderRelay {
     private Future<WebSocket> connect(ClusterName member, HostPort leader) {
         return client.connect(
                 new WebSocketConnectOptions()
-                        .setHost(leader.host())
+                        .setHost(HostPort.urlHost(leader.host()))
                         .setPort(leader.port())
                         .setURI(PullProtocol.path(member, PullProtocol.RELAY))
                         .setTimeout(CONNECT_TIMEOUT.toMillis())

@@ -2,6 +2,7 @@ package dev.portolan.members.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
 
@@ -123,6 +124,19 @@ class MemberAgentIT {
                 .isEqualTo(new AgentStateMachine.ProbeFailed(LON));
         assertThat(probe.measure(new LatencyPeer(LON, "127.0.0.1", 1, true)).await())
                 .isEqualTo(new AgentStateMachine.ProbeInconclusive(LON));
+    }
+
+    @Test
+    void reachesAPeerOverIpv6() {
+        var server =
+                ProbeServer.create(vertx, () -> true).listen(0, "::1").otherwiseEmpty().await();
+        assumeTrue(server != null, "needs IPv6 on loopback");
+
+        assertThat(
+                        new PeerProbe(vertx, Optional.empty(), TIMEOUT)
+                                .measure(new LatencyPeer(LON, "::1", server.actualPort()))
+                                .await())
+                .isInstanceOf(AgentStateMachine.ProbeSucceeded.class);
     }
 
     @Test

@@ -43,8 +43,16 @@ public record HostPort(String host, int port) {
         return SYNTAX.matcher(text).matches();
     }
 
+    /**
+     * Returns a host as a URL and Vert.x's HTTP client need it: an IPv6 address in brackets (RFC
+     * 3986 §3.2.2).
+     */
+    public static String urlHost(String host) {
+        return host.contains(":") ? "[" + host + "]" : host;
+    }
+
     @Override
     public String toString() {
-        return host.contains(":") ? "[" + host + "]:" + port : host + ":" + port;
+        return urlHost(host) + ":" + port;
     }
 }

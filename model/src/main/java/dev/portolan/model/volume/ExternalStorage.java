@@ -28,6 +28,11 @@ public sealed interface ExternalStorage permits CsiAddons, SharedStorage {
      */
     Optional<String> networkFenceClass();
 
+    /** Returns the other of the two members. */
+    default ClusterName peerOf(ClusterName member) {
+        return members().getFirst().equals(member) ? members().getLast() : members().getFirst();
+    }
+
     /** Returns the field of the ReplicationPolicy that has these settings. */
     default String field() {
         return this instanceof CsiAddons ? "csiAddons" : "sharedStorage";

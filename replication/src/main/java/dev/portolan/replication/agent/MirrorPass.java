@@ -1,5 +1,6 @@
 package dev.portolan.replication.agent;
 
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.CsiAddons;
@@ -102,12 +103,8 @@ final class MirrorPass {
                 && from.manifest().id().epoch().next().equals(ledger.epochSeen())) {
             return Optional.empty();
         }
-        if (isOwn || last.cidrs().isEmpty()) {
-            return Optional.of(
-                    "the former primary never sent its addresses; fence it by hand, and then remove"
-                            + " networkFenceClass from the ReplicationPolicy");
-        }
-        return fences.hold(last.primary(), last.cidrs(), className);
+        ClusterName peer = isOwn ? settings.peerOf(environment.self()) : last.primary();
+        return fences.hold(peer, isOwn ? List.of() : last.cidrs(), className);
     }
 
     private Optional<String> bindClaims(MirrorRecord mirrored) {
@@ -252,6 +249,9 @@ final class MirrorPass {
         parts.generations().dropDiverged(spec);
         fences.release();
         replications.forEach(this::resyncIfDiscarded);
+        if (settings instanceof SharedStorage) {
+            releaseClaims();
+        }
         List<Divergence> kept =
                 replications.stream()
                         .filter(each -> each.resyncSince().isEmpty())
@@ -267,6 +267,13 @@ final class MirrorPass {
                                 "its volumes hold unreplicated writes, and receive no copy until"
                                         + " you run `portolan dr discard`"),
                 kept);
+    }
+
+    private void releaseClaims() {
+        records.newest()
+                .filter(stored ->
+                        isCurrent(stored) && !stored.content().primary().equals(environment.self()))
+                .ifPresent(stored -> stored.content().volumes().forEach(claims::release));
     }
 
     /** The secondary's status does not show the end of a resync; a later copy time does. */

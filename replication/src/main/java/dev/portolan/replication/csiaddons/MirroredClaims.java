@@ -100,6 +100,20 @@ public final class MirroredClaims {
                 .map(reason -> "the volume of claim " + volume.claim() + " " + reason);
     }
 
+    /**
+     * Deletes this member's claim of a volume that the peer has taken over, so that nothing here
+     * can mount it by mistake. Leaves it unless the volume would outlive it.
+     */
+    public void release(MirrorRecord.Volume shared) {
+        boundVolume(shared.claim())
+                .filter(volume ->
+                        isReservedFor(volume, shared)
+                                && volume.text("spec", "persistentVolumeReclaimPolicy")
+                                        .equals("Retain"))
+                .flatMap(_ -> api.get(PersistentVolumeClaim, namespace, shared.claim()))
+                .ifPresent(api::deleteClaim);
+    }
+
     /** Returns true if a volume of the claims is attached to any node. */
     public boolean isAnyAttached(List<String> claims) {
         List<String> volumes =
@@ -147,7 +161,7 @@ public final class MirroredClaims {
         Optional<Document> existing = api.get(PersistentVolumeClaim, namespace, template.claim());
         if (existing.filter(claim -> claim.has("metadata", "deletionTimestamp")).isPresent()) {
             return Optional.of(
-                    "claim %s is being deleted; delete its secondary VolumeReplication to let it go"
+                    "claim %s is being deleted; if it has a secondary VolumeReplication, delete that"
                             .formatted(template.claim()));
         }
         if (existing.filter(claim -> !claim.text("spec", "volumeName").equals(mirrored.name()))

@@ -61,7 +61,11 @@ public final class NetworkFences {
         return cidrs;
     }
 
-    /** Fences a member's addresses, and returns the reason to wait until that has succeeded. */
+    /**
+     * Fences a member's addresses, and returns the reason to wait until that has succeeded.
+     *
+     * @param cidrs empty if they are unknown, so that a person has to name them
+     */
     public Optional<String> hold(ClusterName member, List<String> cidrs, String className) {
         String name = "portolan-" + member + "-" + className;
         Document fence =
@@ -70,6 +74,11 @@ public final class NetworkFences {
         Set<String> fenced = new TreeSet<>();
         if (fence.text("spec", "fenceState").equals("Fenced")) {
             fence.items("spec", "cidrs").forEach(cidr -> fenced.add(cidr.asText()));
+        }
+        if (fenced.isEmpty() && cidrs.isEmpty()) {
+            return Optional.of(
+                    "%s never sent its addresses; put them into the NetworkFence %s, with the fenceState Fenced"
+                            .formatted(member, name));
         }
         if (fenced.addAll(cidrs) && fence.has("status", "result")) {
             // The status has no observedGeneration, so an earlier result would pass for this one.

@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * The storage objects of the agent's own member, read from the API server and never from a cache.
  * Calls block with a timeout, and throw {@link dev.portolan.replication.ReplicationException} if
- * they fail. There is no way to delete: deleting a VolumeReplication destroys the mirror.
+ * they fail. Only claims can be deleted: deleting a VolumeReplication destroys the mirror.
  */
 public interface StorageApi {
     /** Returns an object, or empty if it or its CustomResourceDefinition does not exist. */
@@ -30,4 +30,7 @@ public interface StorageApi {
 
     /** Replaces an object's status by compare-and-swap, and returns the stored object. */
     Document saveStatus(StorageKind kind, Document object);
+
+    /** Deletes a PersistentVolumeClaim, unless it is gone or was replaced. */
+    void deleteClaim(Document claim);
 }

@@ -39,6 +39,13 @@ record KubernetesStorageApi(KubernetesVolumeApi api) implements StorageApi {
                 .body();
     }
 
+    @Override
+    public void deleteClaim(Document claim) {
+        api.delete(
+                path(StorageKind.PersistentVolumeClaim, claim.namespace(), claim.name()),
+                claim.uid());
+    }
+
     private static String path(StorageKind kind, Namespace namespace, String name) {
         return resource(kind).path(namespace.name(), name);
     }

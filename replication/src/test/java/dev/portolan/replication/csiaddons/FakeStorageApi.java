@@ -51,4 +51,9 @@ final class FakeStorageApi implements StorageApi {
     public Document saveStatus(StorageKind kind, Document object) {
         return save(kind, object);
     }
+
+    @Override
+    public void deleteClaim(Document claim) {
+        objects.remove(new Key(StorageKind.PersistentVolumeClaim, claim.name()));
+    }
 }

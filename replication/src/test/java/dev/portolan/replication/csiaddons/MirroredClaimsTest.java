@@ -130,4 +130,28 @@ class MirroredClaimsTest {
                 .hasMessage("the volume of claim data is odd");
         assertThat(api.list(PersistentVolumeClaim, "")).isEmpty();
     }
+
+    @Test
+    void onlyAClaimWhoseVolumeIsRetainedIsReleased() {
+        String volume =
+                """
+                'spec': {'csi': {'driver': 'ceph', 'volumeHandle': '%s'}, 'persistentVolumeReclaimPolicy': '%s',
+                  'claimRef': {'namespace': 'shop', 'name': 'data', 'uid': 'uid-data'}}
+                """;
+        api.put(
+                PersistentVolumeClaim,
+                "data",
+                "'spec': {'volumeName': 'pv'}, 'status': {'phase': 'Bound'}");
+        for (String kept :
+                List.of(volume.formatted("image", "Delete"), volume.formatted("other", "Retain"))) {
+            api.put(PersistentVolume, "pv", kept);
+            claims.release(MIRRORED);
+            assertThat(api.list(PersistentVolumeClaim, "")).hasSize(1);
+        }
+
+        api.put(PersistentVolume, "pv", volume.formatted("image", "Retain"));
+        claims.release(MIRRORED);
+
+        assertThat(api.list(PersistentVolumeClaim, "")).isEmpty();
+    }
 }

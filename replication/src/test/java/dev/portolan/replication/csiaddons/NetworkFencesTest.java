@@ -62,4 +62,20 @@ class NetworkFencesTest {
     private Document fence() {
         return api.require(NetworkFence, "portolan-fra-ceph");
     }
+
+    @Test
+    void unknownAddressesMustComeFromAPerson() {
+        var fences = new NetworkFences(api, GroupName.parse("shop/db/data"));
+        var member = new ClusterName("lon");
+        String fence =
+                "'spec': {'fenceState': '%s', 'cidrs': ['192.0.2.1/32']}, 'status': {'result':"
+                        + " 'Succeeded'}";
+        api.put(StorageKind.NetworkFence, "portolan-lon-rbd", fence.formatted("Unfenced"));
+        assertThat(fences.hold(member, List.of(), "rbd").orElseThrow())
+                .contains("never sent its addresses", "portolan-lon-rbd");
+
+        api.put(StorageKind.NetworkFence, "portolan-lon-rbd", fence.formatted("Fenced"));
+
+        assertThat(fences.hold(member, List.of(), "rbd")).isEmpty();
+    }
 }
