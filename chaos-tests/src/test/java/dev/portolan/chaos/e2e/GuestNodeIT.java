@@ -2,11 +2,16 @@ package dev.portolan.chaos.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.model.fixture.LabLayout;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +27,20 @@ import java.util.concurrent.TimeUnit;
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 class GuestNodeIT {
     private static final String GUEST = "beta-2";
+    private static final String DEVICE_STATE = "/sys/class/watchdog/watchdog0/state";
+
+    /**
+     * Moves the volume agent to a node, and spares the emulator the optimising compiler and most
+     * probes.
+     */
+    private static final String AGENT_PATCH =
+            """
+            {"spec": {"template": {"spec": {"nodeSelector": {"kubernetes.io/hostname": "%s"}, "containers": [{
+              "name": "agent", "startupProbe": {"periodSeconds": 60, "timeoutSeconds": 60},
+              "env": [{"name": "JDK_JAVA_OPTIONS", "value":
+                "-Xmx384m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"}]}]}}}}
+            """;
+
     private static final Map<String, String> SLOW =
             Map.ofEntries(
                     ProtectedPostgres.ON_ALPHA_OR_BETA,
@@ -48,6 +67,7 @@ class GuestNodeIT {
             federation.lab("guest", "beta", "off");
             Optional.ofNullable(postgres).ifPresent(ProtectedPostgres::close);
             postgres = null;
+            federation.join("beta", "--watchdog-device=").success();
         }
     }
 
@@ -70,20 +90,55 @@ class GuestNodeIT {
     }
 
     @Test
-    void withTheCgroupfsDriverTheWatchdogFencesAndItsDeathResetsTheNode() {
-        start("cgroupfs", "/dev/watchdog");
+    void withTheCgroupfsDriverSnapshotsFreezeAndTheWatchdogFences() {
+        start("cgroupfs", "/dev/guest-watchdog");
         relocateToGuest();
+        assertThat(inGuest("cat " + DEVICE_STATE)).isEqualTo("active");
+
         snapshotsFreeze("kubepods/burstable/pod" + podUid());
         isFencedWithoutItsAgent();
-        assertThat(inGuest("cat /sys/class/watchdog/watchdog0/state")).isEqualTo("inactive");
 
-        relocateToGuest();
-        assertThat(inGuest("cat /sys/class/watchdog/watchdog0/state")).isEqualTo("active");
+        assertThat(inGuest("cat " + DEVICE_STATE)).isEqualTo("inactive");
+    }
+
+    @Test
+    void theNodeResetsBeforeTheLeaseEndsIfItsWatchdogDies() throws IOException {
+        federation.lab("guest", "beta", "cgroupfs");
+        Path node = LabLayout.clusterDirectory("beta").resolve(GUEST);
         String boot = bootId();
-        postgres.failOver(
-                MemberFault.PARTITION_WITHOUT_AGENTS,
-                () -> inGuest("kill -KILL $(cat /run/portolan/watchdog.pid)"));
+        // The watchdog starts as in a container with a cgroup namespace of its own.
+        String functions =
+                """
+                watchdog() { WATCHDOG_DEVICE=/dev/watchdog unshare --cgroup /host%s/deploy/target/image/fence watchdog /run/portolan; }
+                pod() { mkdir -p /sys/fs/cgroup/pod; setsid sh -c 'echo $$ >/sys/fs/cgroup/pod/cgroup.procs; while sleep 0.2; do : >/run/rc/alive; done' & }
+                lease() { printf '%%d %%d\\n/sys/fs/cgroup/pod\\n' $((($(cut -d. -f1 /proc/uptime) + $1) * 1000)) 999999999 >/run/portolan/draft; mv /run/portolan/{draft,a.lease}; }
+                state() { timeout 60 sh -c "until grep -qx $1 %s; do sleep 0.2; done"; }
+                """
+                        .formatted(LabFederation.ROOT, DEVICE_STATE);
+        inGuest(
+                functions
+                        + """
+                        watchdog; pod; lease 15; state active
+                        state inactive # the watchdog has killed the pod
+                        grep -q 'populated 0' /sys/fs/cgroup/pod/cgroup.events
+                        lease 600; state active
+                        kill -KILL $(cat /run/portolan/watchdog.pid); rm /run/portolan/a.lease
+                        watchdog; state inactive # the successor has stopped the timer
+                        """);
+        assertThat(bootId()).isEqualTo(boot);
 
+        Instant leaseEnd = Instant.now().plusSeconds(40);
+        inGuest(
+                functions
+                        + "pod; lease 40; state active; kill -KILL $(cat"
+                        + " /run/portolan/watchdog.pid)");
+        Instant killed = Instant.now();
+
+        eventually(() ->
+                assertThat(Files.getLastModifiedTime(node.resolve("ready")).toInstant())
+                        .isAfter(killed));
+        assertThat(Files.getLastModifiedTime(node.resolve("alive")).toInstant())
+                .isBetween(killed, leaseEnd);
         assertThat(bootId()).isNotEqualTo(boot);
     }
 
@@ -112,15 +167,9 @@ class GuestNodeIT {
     private void start(String cgroupDriver, String watchdogDevice) {
         postgres = new ProtectedPostgres(federation, SLOW);
         postgres.start(() -> {
-            LabKubectl beta = federation.member("beta");
             federation.join("beta", "--watchdog-device=" + watchdogDevice).success();
-            beta.run("cordon", "beta");
-            beta.in("portolan-system")
-                    .run(
-                            "patch",
-                            "daemonset/portolan-volumes",
-                            "--patch={spec: {template: {spec: {nodeSelector: {kubernetes.io/hostname: %s}}}}}"
-                                    .formatted(GUEST));
+            federation.member("beta").run("cordon", "beta");
+            moveAgentTo("nowhere");
             federation.lab("guest", "beta", cgroupDriver);
             for (String image : List.of("portolan", "postgres")) {
                 federation.lab(
@@ -128,9 +177,18 @@ class GuestNodeIT {
                         "beta",
                         LabFederation.ROOT + "/deploy/target/" + image + "-image.tar");
             }
-            beta.in("portolan-system")
-                    .run("delete", "pods", "-l", "app.kubernetes.io/name=portolan-volumes");
+            moveAgentTo(GUEST);
         });
+    }
+
+    private void moveAgentTo(String node) {
+        federation
+                .member("beta")
+                .in("portolan-system")
+                .run(
+                        "patch",
+                        "daemonset/portolan-volumes",
+                        "--patch=" + AGENT_PATCH.formatted(node));
     }
 
     private void relocateToGuest() {

@@ -45,6 +45,8 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
@@ -62,6 +64,10 @@ final class CsiMember implements AutoCloseable {
                     .toAbsolutePath();
 
     final FakeCsiDriver driver;
+
+    /** The namespaces whose application has no pod. */
+    final Set<Namespace> stopped = ConcurrentHashMap.newKeySet();
+
     final Path agentDirectory;
 
     private final ComponentLifecycle lifecycle = new ComponentLifecycle();
@@ -156,7 +162,10 @@ final class CsiMember implements AutoCloseable {
                                 .findValuesAsText("claimName")
                                 .contains(name);
         return Optional.of(claim.text("spec", "volumeName"))
-                .filter(_ -> hasPod && claim.text("status", "phase").equals("Bound"))
+                .filter(_ ->
+                        hasPod
+                                && !stopped.contains(namespace)
+                                && claim.text("status", "phase").equals("Bound"))
                 .map(volume -> get("/api/v1/persistentvolumes/" + volume))
                 .map(volume -> driver.onDisk(volume.text("spec", "hostPath", "path")));
     }

@@ -170,6 +170,17 @@ class CsiSnapshotsIT {
     }
 
     @Test
+    void aPodThatStopsDuringARoundIsNoFailureOfTheStorage() {
+        member.driver.failing.add(name);
+        startAgent();
+        SOON.until(() -> !temporaryObjects().isEmpty());
+
+        member.stopped.add(namespace);
+
+        assertThat(awaitReport().fallback()).as("a failure under the method Auto").isFalse();
+    }
+
+    @Test
     void aStepDownEndsThePauseAtOnce() {
         member.driver.failing.add(name);
         startAgent();

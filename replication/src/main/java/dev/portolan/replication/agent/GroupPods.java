@@ -144,6 +144,11 @@ final class GroupPods {
         return Optional.of("waiting for a pod to mount the claims");
     }
 
+    /** Returns true if a pod that is not terminating has mounted each claim. */
+    boolean areMounted() {
+        return areMounted(claims());
+    }
+
     private boolean areMounted(GroupClaims claims) {
         return claims.claims().stream()
                 .allMatch(claim ->

@@ -155,7 +155,7 @@ final class StorageSnapshotter {
                 serve(storage, request.get());
             } catch (RuntimeException e) {
                 if (isWanted(request.get())) {
-                    fallBack(request.get(), String.valueOf(e.getMessage()));
+                    recordFailure(request.get(), String.valueOf(e.getMessage()));
                 }
                 if (!(e instanceof ReplicationException)) {
                     throw e;
@@ -174,14 +174,7 @@ final class StorageSnapshotter {
     private void serve(StorageSnapshots storage, Request request) {
         VolumeGroup.Spec spec = request.group().spec();
         switch (offer(storage, request)) {
-            case StorageSnapshots.Unavailable(String reason) -> {
-                boolean expected = spec.mover().snapshotMethod() == SnapshotMethod.CSI;
-                record(
-                        request,
-                        new SnapshotReport(SnapshotReport.Source.Freeze, expected, reason),
-                        0,
-                        request.interval());
-            }
+            case StorageSnapshots.Unavailable(String reason) -> recordUnavailable(request, reason);
             case StorageSnapshots.Round round -> {
                 mayHaveLeftovers = true;
                 cleanupNanos = nanos();
@@ -281,6 +274,28 @@ final class StorageSnapshotter {
         if (!isWanted(request)) {
             throw new ReplicationException("snapshot " + request.id() + " is no longer needed");
         }
+    }
+
+    /**
+     * A pod that stops during a round, as each does when protection begins, is no failure of the
+     * storage.
+     */
+    private void recordFailure(Request request, String reason) {
+        if (pods.areMounted()) {
+            fallBack(request, reason);
+        } else {
+            recordUnavailable(request, reason);
+        }
+    }
+
+    /** Freezes for one interval. */
+    private void recordUnavailable(Request request, String reason) {
+        boolean expected = request.group().spec().mover().snapshotMethod() == SnapshotMethod.CSI;
+        record(
+                request,
+                new SnapshotReport(SnapshotReport.Source.Freeze, expected, reason),
+                0,
+                request.interval());
     }
 
     /** Freezes for four intervals, and twice as long after each further failure. */

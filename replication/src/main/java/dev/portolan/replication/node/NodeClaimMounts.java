@@ -7,7 +7,9 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.agent.ClaimMounts;
 
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -89,7 +91,7 @@ public final class NodeClaimMounts implements ClaimMounts {
     private Path locate(Document pod, String claim, String name, Document volume) {
         boolean isBlock = volume.text("spec", "volumeMode").equals("Block");
         if (volume.has("spec", "hostPath")) {
-            return node.resolve(volume.text("spec", "hostPath", "path"));
+            return hostPath(claim, volume);
         }
         Path plugins =
                 node.resolve(
@@ -110,6 +112,22 @@ public final class NodeClaimMounts implements ClaimMounts {
         throw new ReplicationException(
                 "the volume of claim %s is not below %s; join the member with --kubelet-dir"
                         .formatted(claim, node.onNode(plugins)));
+    }
+
+    /**
+     * Without a type, the runtime creates the directory for the first container that mounts it,
+     * which is after the gate.
+     */
+    private Path hostPath(String claim, Document volume) {
+        Path path = node.resolve(volume.text("spec", "hostPath", "path"));
+        try {
+            return volume.text("spec", "hostPath", "type").isEmpty()
+                            && Files.notExists(path, LinkOption.NOFOLLOW_LINKS)
+                    ? Files.createDirectories(path)
+                    : path;
+        } catch (IOException e) {
+            throw new ReplicationException("cannot create the directory of claim " + claim, e);
+        }
     }
 
     private Document require(ResourceKey key) {

@@ -303,7 +303,9 @@ class NodePodFenceIT {
 
     @Test
     void theGroupSeesNeitherATrialsPodNorItsMounts() throws Exception {
-        bindDataTo("{\"claimRef\": {\"uid\": \"own\"}, \"hostPath\": {\"path\": \"/data\"}}");
+        bindDataTo(
+                "{\"claimRef\": {\"uid\": \"own\"}, \"hostPath\": {\"path\": \"/data\", \"type\":"
+                        + " \"Directory\"}}");
         node.addPod("portolan-trial-1", /* gated= */ false, "data", "spare");
         node.startGate("portolan-trial-1");
 
@@ -402,6 +404,17 @@ class NodePodFenceIT {
         node.objects.put(
                 ResourceKey.of(ResourceType.VOLUMES, "pv-1"),
                 Document.parse("{\"spec\": " + volumeSpec + "}"));
+    }
+
+    @Test
+    void aHostPathWithoutATypeExistsWhileItsPodWaitsAtTheGate() throws Exception {
+        Path volume = directory.resolve("volumes/new");
+        bindDataTo(
+                "{\"claimRef\": {\"uid\": \"own\"}, \"hostPath\": {\"path\": \"" + volume + "\"}}");
+        node.startGate("db-0");
+
+        assertThat(node.mounts().directory(SHOP, "data")).contains(volume);
+        assertThat(volume).isEmptyDirectory();
     }
 
     @Test
