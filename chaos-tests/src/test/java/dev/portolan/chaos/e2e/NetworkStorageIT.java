@@ -1,5 +1,7 @@
 package dev.portolan.chaos.e2e;
 
+import static dev.portolan.chaos.e2e.LabFederation.eventually;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.fixture.ExternalPrograms;
