@@ -317,6 +317,28 @@ spec:
                         type: "string"
                         maxLength: 128
                         description: "The name of the NetworkFenceClass in both members. If it is set, a failover cuts all nodes of the old primary off from the storage."
+                  sharedStorage:
+                    type: "object"
+                    description: "Present if both members reach the same volumes. A generation then only describes them."
+                    required:
+                    - "members"
+                    properties:
+                      members:
+                        type: "array"
+                        minItems: 2
+                        maxItems: 2
+                        items:
+                          type: "string"
+                          pattern: "^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$"
+                        description: "The two members that reach the storage."
+                      hostPath:
+                        type: "string"
+                        maxLength: 4096
+                        description: "The directory at which the nodes of both members have mounted the storage, if the claims have hostPath volumes below it."
+                      networkFenceClass:
+                        type: "string"
+                        maxLength: 128
+                        description: "The name of the NetworkFenceClass in both members. If it is set, a failover cuts all nodes of the old primary off from the storage. Block storage needs it."
                   retention:
                     type: "object"
                     description: "The generations that each member keeps. One is kept if any of the rules selects it."

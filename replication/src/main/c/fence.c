@@ -195,6 +195,8 @@ static bool start_device(void) {
     device = open(device_path, O_WRONLY | O_CLOEXEC);
     if (device < 0) return report_device("open");
     close(open("device.started", O_WRONLY | O_CREAT | O_CLOEXEC, 0644));
+    // Linux remembers the magic character of an earlier user, and would stop the timer when this process dies. A write clears it.
+    if (write(device, "\n", 1) < 0) return report_device("write to");
     if (!set_device(SHORT_DEVICE_SECONDS)) return report_device("set a short timeout of");
     // Without this feature, Linux stops the timer when this process dies.
     errno = ENOTSUP;

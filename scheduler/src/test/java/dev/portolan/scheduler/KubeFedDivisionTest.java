@@ -32,7 +32,7 @@ final class KubeFedDivisionTest {
 
         assertThat(plan.reason())
                 .isEqualTo("50 replicas, divided as in KubeFed: 30 on a and 20 on b");
-        assertThat(plan.verdicts().getLast().reason()).endsWith("gives it no weight");
+        assertThat(plan.verdicts().getLast().reason()).endsWith("gives c no weight");
         policy.dividing(Division.Weighted);
         assertThat(shares(decide(web(50)))).isEqualTo(Map.of("a", 25, "b", 25));
     }

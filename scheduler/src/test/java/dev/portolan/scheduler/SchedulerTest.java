@@ -259,6 +259,6 @@ final class SchedulerTest {
 
         assertThat(shares(plan)).isEqualTo(Map.of("a", 4, "b", 2));
         assertThat(verdict(plan, "c").reason())
-                .isEqualTo("PlacementPolicy shop/p gives it no weight");
+                .isEqualTo("PlacementPolicy shop/p gives c no weight");
     }
 }

@@ -347,7 +347,7 @@ final class SpreadTest {
                                 fleet,
                                 web(9),
                                 aPolicy("p").dividing(Division.Even).withClusterGroup("x", "a")))
-                .startsWith("it is in none of the clusterGroups of PlacementPolicy shop/p");
+                .startsWith("c is in none of the clusterGroups of PlacementPolicy shop/p");
     }
 
     @Test

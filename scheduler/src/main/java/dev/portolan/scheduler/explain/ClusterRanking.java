@@ -106,13 +106,14 @@ public final class ClusterRanking {
         PlacementPolicy policy = context.request().policy();
         MemberCluster member = context.member(cluster);
         if (isUnweighted(policy.spec().replicas(), member)) {
-            return Optional.of(policy.display() + " gives it no weight");
+            return Optional.of(policy.display() + " gives " + member.name() + " no weight");
         }
         List<ClusterGroup> groups = policy.spec().clusterGroups();
         return groups.isEmpty()
                         || groups.stream().anyMatch(group -> group.clusterAffinity().allows(member))
                 ? Optional.empty()
-                : Optional.of("it is in none of the clusterGroups of " + policy.display());
+                : Optional.of(
+                        member.name() + " is in none of the clusterGroups of " + policy.display());
     }
 
     private static boolean isUnweighted(ReplicaRule rule, MemberCluster member) {

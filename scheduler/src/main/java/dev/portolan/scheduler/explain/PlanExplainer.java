@@ -188,7 +188,7 @@ public final class PlanExplainer {
                         isChosen
                                 ? explainChosen(cluster)
                                 : explainNotChosen(cluster, lowestChosenScore));
-        return isChosen
+        return isChosen || context.isAssignedTo(cluster)
                 ? verdict
                 : ranking.explainLeftOut(cluster).map(verdict::leftOut).orElse(verdict);
     }
