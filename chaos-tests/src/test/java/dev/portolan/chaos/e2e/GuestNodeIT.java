@@ -31,18 +31,6 @@ class GuestNodeIT {
     private static final String GUEST = "beta-2";
     private static final String DEVICE_STATE = "/sys/class/watchdog/watchdog0/state";
 
-    /**
-     * Moves the volume agent to a node, and spares the emulator the optimising compiler and most
-     * probes.
-     */
-    private static final String AGENT_PATCH =
-            """
-            {"spec": {"template": {"spec": {"nodeSelector": {"kubernetes.io/hostname": "%s"}, "containers": [{
-              "name": "agent", "startupProbe": {"periodSeconds": 60, "timeoutSeconds": 60},
-              "env": [{"name": "JDK_JAVA_OPTIONS", "value":
-                "-Xmx384m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"}]}]}}}}
-            """;
-
     private static final Map<String, String> SLOW =
             Map.ofEntries(
                     ProtectedPostgres.ON_ALPHA_OR_BETA,
@@ -181,6 +169,7 @@ class GuestNodeIT {
         });
     }
 
+    /** Also spares the emulator the optimising compiler and most probes. */
     private void moveAgentTo(String node) {
         federation
                 .member("beta")
@@ -188,7 +177,14 @@ class GuestNodeIT {
                 .run(
                         "patch",
                         "daemonset/portolan-volumes",
-                        "--patch=" + AGENT_PATCH.formatted(node));
+                        "--patch="
+                                + """
+                                {"spec": {"template": {"spec": {"nodeSelector": {"kubernetes.io/hostname": "%s"}, "containers": [{
+                                  "name": "agent", "startupProbe": {"periodSeconds": 60, "timeoutSeconds": 60},
+                                  "env": [{"name": "JDK_JAVA_OPTIONS", "value":
+                                    "-Xmx384m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"}]}]}}}}
+                                """
+                                        .formatted(node));
     }
 
     private void relocateToGuest() {

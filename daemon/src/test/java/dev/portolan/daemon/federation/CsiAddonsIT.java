@@ -51,19 +51,6 @@ class CsiAddonsIT {
     private static final String EAST_ADDRESS = "192.0.2.1";
     private static final String WEST_ADDRESS = "192.0.2.2";
 
-    private static final String POLICY =
-            """
-            {apiVersion: v1, kind: Namespace, metadata: {name: shop}}
-            ---
-            apiVersion: portolan.dev/v1alpha1
-            kind: ReplicationPolicy
-            metadata: {name: mirrored}
-            spec:
-              rpo: %dms
-              fencing: {leaseTtl: 3s}
-              csiAddons: {members: [east, west], volumeReplicationClass: every-second, networkFenceClass: blocklist}
-            """;
-
     private static final String APPLICATION =
             """
             apiVersion: portolan.dev/v1alpha1
@@ -213,7 +200,20 @@ class CsiAddonsIT {
     }
 
     private void applyPolicy() {
-        federation.apply(Namespace.NONE, POLICY.formatted(pace.rpo().toMillis()));
+        federation.apply(
+                Namespace.NONE,
+                """
+                {apiVersion: v1, kind: Namespace, metadata: {name: shop}}
+                ---
+                apiVersion: portolan.dev/v1alpha1
+                kind: ReplicationPolicy
+                metadata: {name: mirrored}
+                spec:
+                  rpo: %dms
+                  fencing: {leaseTtl: 3s}
+                  csiAddons: {members: [east, west], volumeReplicationClass: every-second, networkFenceClass: blocklist}
+                """
+                        .formatted(pace.rpo().toMillis()));
     }
 
     private void reportsTheAgeOfTheCopyAndKeepsItsEngine() {
