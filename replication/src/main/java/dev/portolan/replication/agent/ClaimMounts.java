@@ -26,6 +26,9 @@ public interface ClaimMounts {
         return Optional.empty();
     }
 
+    /** Makes the node forget the file content that it has cached. A simulated member has none. */
+    default void dropPageCache() {}
+
     /** Returns true if a directory of the node exists. A simulated member has none. */
     default boolean hasHostDirectory(String path) {
         return false;

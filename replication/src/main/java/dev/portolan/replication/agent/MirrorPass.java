@@ -89,10 +89,22 @@ final class MirrorPass {
                 .or(() -> bindClaims(from.content()))
                 .or(() -> promote(replications()))
                 .orElseGet(() -> {
+                    dropStaleCache(from.content());
                     parts.generations().markRestored(ledger.epochSeen(), from.manifest());
                     parts.ledger().update(ledger.markAsWriter());
                     return "";
                 });
+    }
+
+    /**
+     * A hostPath mount outlives its pods. Gluster's client then keeps pages that the peer has
+     * overwritten meanwhile, and the application would read those.
+     */
+    private void dropStaleCache(MirrorRecord record) {
+        if (record.volumes().stream()
+                .anyMatch(volume -> volume.driver().equals(MirrorRecord.Volume.HOST_PATH))) {
+            environment.ports().directories().dropPageCache();
+        }
     }
 
     private Optional<String> fence(MirrorRecords.Stored from, String className) {

@@ -54,6 +54,15 @@ public final class NodeClaimMounts implements ClaimMounts {
         return Files.isDirectory(node.resolve(path));
     }
 
+    @Override
+    public void dropPageCache() {
+        try {
+            Files.writeString(Path.of("/proc/sys/vm/drop_caches"), "1");
+        } catch (IOException e) {
+            throw new ReplicationException("cannot drop the node's page cache", e);
+        }
+    }
+
     private Optional<Volume> mounted(Namespace namespace, String claim) {
         resolved.keySet().removeIf(mount -> !mount.pod().exists());
         return pods.using(namespace, List.of(claim)).stream()
