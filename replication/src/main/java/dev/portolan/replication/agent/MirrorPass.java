@@ -100,8 +100,8 @@ final class MirrorPass {
      * A hostPath mount outlives its pods. Gluster's client then keeps pages that the peer has
      * overwritten meanwhile, and the application would read those.
      */
-    private void dropStaleCache(MirrorRecord record) {
-        if (record.volumes().stream()
+    private void dropStaleCache(MirrorRecord shared) {
+        if (shared.volumes().stream()
                 .anyMatch(volume -> volume.driver().equals(MirrorRecord.Volume.HOST_PATH))) {
             environment.ports().directories().dropPageCache();
         }
