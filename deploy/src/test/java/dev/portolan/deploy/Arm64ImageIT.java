@@ -31,8 +31,9 @@ class Arm64ImageIT {
     private static final String IN_IMAGE =
             """
             exec unshare --mount sh -c 'mount --rbind /dev image/dev && mount --rbind /proc image/proc &&
-                exec chroot --userspec=65532:65532 image /qemu -cpu cortex-a72 "$@"' sh\s\
-            """;
+                exec chroot --userspec=65532:65532 image /qemu -cpu cortex-a72 "$@"' sh\
+            """
+                    + " ";
 
     private static final String PORTOLAN =
             IN_IMAGE + "$(jq -r '.config.Entrypoint[]' config.json) ";
