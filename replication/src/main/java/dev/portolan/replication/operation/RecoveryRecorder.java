@@ -163,9 +163,13 @@ public final class RecoveryRecorder {
                                             point.get().generation())
                                     .rolledBack(point.get().time()));
         }
-        if (cause != GrantCause.FAILOVER) {
-            return recovery;
-        }
+        return cause == GrantCause.FAILOVER ? withFailover(context, recovery, raise) : recovery;
+    }
+
+    private static Optional<Recovery> withFailover(
+            RecoveryContext context,
+            Optional<Recovery> recovery,
+            ReplicationEffect.RaiseEpoch raise) {
         ApplicationView view = context.view();
         GroupView group =
                 view.groups().stream()
