@@ -1,15 +1,21 @@
 package dev.portolan.model.volume;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.google.common.collect.Maps;
 
 import dev.portolan.model.cluster.ClusterName;
 
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A retained generation, to which a Restore can roll a volume group back.
@@ -53,6 +59,28 @@ public record RestorePoint(Generation generation, Instant time, Optional<Source>
         public boolean isBackup() {
             return !location.isEmpty();
         }
+    }
+
+    /**
+     * Returns the points that each group can take from the holders of one application's groups,
+     * newest first. Groups correspond by name, or if both sides have only one.
+     */
+    static <T> Map<String, List<RestorePoint>> byGroup(
+            Set<String> groups,
+            List<T> holders,
+            Function<T, GroupName> groupOf,
+            Function<T, Stream<RestorePoint>> pointsOf) {
+        boolean single =
+                groups.size() == 1 && holders.stream().map(groupOf).distinct().count() == 1;
+        return Maps.toMap(
+                new TreeSet<>(groups),
+                group ->
+                        holders.stream()
+                                .filter(holder ->
+                                        single || groupOf.apply(holder).group().equals(group))
+                                .flatMap(pointsOf)
+                                .sorted(Comparator.comparing(RestorePoint::time).reversed())
+                                .toList());
     }
 
     public RestorePoint heldBy(Source holder) {

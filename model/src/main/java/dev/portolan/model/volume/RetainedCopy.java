@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -123,23 +122,11 @@ public record RetainedCopy(String name, Spec spec, Status status) {
      */
     public static Map<String, List<RestorePoint>> pointsFor(
             List<RetainedCopy> copies, Set<String> groups) {
-        boolean single =
-                groups.size() == 1
-                        && copies.stream().map(RetainedCopy::group).distinct().count() == 1;
-        Map<String, List<RestorePoint>> points = new TreeMap<>();
-        for (String group : groups) {
-            points.put(
-                    group,
-                    copies.stream()
-                            .filter(copy ->
-                                    !copy.spec().purge()
-                                            && (single || copy.group().group().equals(group)))
-                            .sorted(Comparator.comparing(RetainedCopy::name))
-                            .flatMap(RetainedCopy::points)
-                            .sorted(Comparator.comparing(RestorePoint::time).reversed())
-                            .toList());
-        }
-        return points;
+        return RestorePoint.byGroup(
+                groups,
+                copies.stream().sorted(Comparator.comparing(RetainedCopy::name)).toList(),
+                RetainedCopy::group,
+                copy -> copy.spec().purge() ? Stream.empty() : copy.points());
     }
 
     private Stream<RestorePoint> points() {

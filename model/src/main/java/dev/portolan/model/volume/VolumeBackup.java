@@ -2,7 +2,6 @@ package dev.portolan.model.volume;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.common.collect.Maps;
 import com.google.common.hash.Hashing;
 
 import dev.portolan.model.cluster.ClusterName;
@@ -15,13 +14,11 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.time.format.ResolverStyle;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -133,17 +130,8 @@ public record VolumeBackup(String name, Status status) {
                                 backup.status().location().equals(location)
                                         && backup.application().equals(application))
                         .toList();
-        boolean single =
-                groups.size() == 1
-                        && backups.stream().map(VolumeBackup::group).distinct().count() == 1;
-        return Maps.toMap(
-                new TreeSet<>(groups),
-                group ->
-                        backups.stream()
-                                .filter(backup -> single || backup.group().group().equals(group))
-                                .flatMap(backup -> backup.pointsOn(member))
-                                .sorted(Comparator.comparing(RestorePoint::time).reversed())
-                                .toList());
+        return RestorePoint.byGroup(
+                groups, backups, VolumeBackup::group, backup -> backup.pointsOn(member));
     }
 
     private Stream<RestorePoint> pointsOn(ClusterName member) {

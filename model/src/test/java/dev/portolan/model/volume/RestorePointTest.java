@@ -3,6 +3,10 @@ package dev.portolan.model.volume;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Maps;
+
+import dev.portolan.model.cluster.ClusterName;
+
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
@@ -10,6 +14,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 
 class RestorePointTest {
@@ -70,5 +76,40 @@ class RestorePointTest {
 
     private static RestorePoint point(long generation, long second) {
         return new RestorePoint(new Generation(generation), Instant.ofEpochSecond(second));
+    }
+
+    @Test
+    void backupsCorrespondToGroupsByNameOrIfEachSideHasOne() {
+        var member = new ClusterName("fra");
+        List<VolumeBackup> backups =
+                List.of(
+                        backup("offsite", "shop/db/data", 1),
+                        backup("offsite", "shop/db/logs", 2),
+                        backup("other", "shop/db/data", 3));
+        BiFunction<String, Set<String>, Map<String, List<Long>>> offered =
+                (location, groups) ->
+                        Maps.transformValues(
+                                VolumeBackup.pointsFor(
+                                        backups, location, "shop/db", groups, member),
+                                points ->
+                                        points.stream()
+                                                .map(point -> point.generation().value())
+                                                .toList());
+
+        assertThat(offered.apply("offsite", Set.of("logs", "cache")))
+                .isEqualTo(Map.of("logs", List.of(2L), "cache", List.of()));
+        assertThat(offered.apply("offsite", Set.of("default")))
+                .isEqualTo(Map.of("default", List.of()));
+        assertThat(offered.apply("other", Set.of("default")))
+                .isEqualTo(Map.of("default", List.of(3L)));
+    }
+
+    private static VolumeBackup backup(String location, String group, long generation) {
+        return new VolumeBackup(
+                "name",
+                new VolumeBackup.Status(
+                        location,
+                        group,
+                        List.of(new RestorePoint(new Generation(generation), Instant.EPOCH))));
     }
 }

@@ -283,8 +283,11 @@ final class GroupBackups {
             unfinished = release(unfinished);
             throw e;
         } catch (BucketException e) {
-            if (BucketException.problemOf(e).reason() == BackupProblem.Reason.BucketFull) {
-                prune(repository, rule); // A lower retention must make room.
+            // A lower retention must make room. Some servers do not say that they are full.
+            BackupProblem.Reason reason = BucketException.problemOf(e).reason();
+            if (reason == BackupProblem.Reason.BucketFull
+                    || reason == BackupProblem.Reason.BackupFailed) {
+                prune(repository, rule);
             }
             throw e;
         }

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.S3Object;
@@ -33,7 +35,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 
 /** Tests backups with real agents and controllers, and SeaweedFS as the bucket. */
 @Timeout(180)
@@ -169,12 +173,7 @@ class BackupIT {
     @Test
     void anAlteredBackupIsRefusedReportedAndReplaced() throws Exception {
         awaitListed(1);
-        for (S3Object object :
-                server.client()
-                        .listObjectsV2(request ->
-                                request.bucket(access.s3().bucket())
-                                        .prefix("prod/eu/data/volumes/"))
-                        .contents()) {
+        for (S3Object object : objects("data")) {
             server.client()
                     .putObject(
                             request -> request.bucket(access.s3().bucket()).key(object.key()),
@@ -193,7 +192,46 @@ class BackupIT {
     }
 
     @Test
-    void replicationGoesOnWhileTheBucketIsGone() throws Exception {
+    void anUploadThatBreaksOffLeavesTheLastBackupRestorable() throws Exception {
+        awaitListed(1);
+        int stored = objects("data").size();
+        byte[] content = new byte[64 << 20];
+        new Random(1).nextBytes(content);
+        Files.write(journal("fra"), content);
+        federation.request("broken", "'type': 'Backup'");
+        await().atMost(Duration.ofMinutes(1)).until(() -> objects("data").size() > stored);
+
+        server.kill();
+        try {
+            assertThat(awaitEnd(federation, "broken").reason()).isEqualTo("BucketUnreachable");
+        } finally {
+            server.start();
+        }
+
+        assertThat(run("'type': 'Restore', " + LATEST).reason()).isEqualTo("Completed");
+        assertThat(journal("fra")).hasContent("good");
+    }
+
+    @Test
+    void aLowerRetentionMakesRoomInAFullBucket() throws Exception {
+        Files.writeString(journal("fra"), "better");
+        assertThat(run("'type': 'Backup'").reason()).isEqualTo("Completed");
+        server.fill(access.s3().bucket());
+        federation.editPolicy(
+                spec -> spec.withObject("/backup").putObject("retention").put("latest", 1));
+        Files.writeString(journal("fra"), "too much");
+
+        assertThat(run("'type': 'Backup'").message()).contains("the server answers 500");
+
+        awaitBackedUp("BackupFailed");
+        assertThat(objects("index")).hasSize(1);
+        assertThat(run("'type': 'Restore', " + LATEST).reason()).isEqualTo("Completed");
+        assertThat(journal("fra")).hasContent("better");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"BucketUnreachable", "BucketSlow"})
+    void replicationGoesOnWhileTheBucketFails(String reason) throws Exception {
         federation.editPolicy(spec ->
                 spec.withObject("/backup")
                         .put("interval", "1s")
@@ -201,9 +239,13 @@ class BackupIT {
                         .putObject("retention")
                         .put("latest", 2));
         awaitStatus(federation, status -> status.lastBackupVerification().isPresent());
-        server.kill();
+        if (reason.equals("BucketSlow")) {
+            server.freeze();
+        } else {
+            server.kill();
+        }
         try {
-            awaitBackedUp("BucketUnreachable");
+            awaitBackedUp(reason);
             Instant gone = federation.now();
             awaitStatus(
                     federation,
@@ -215,6 +257,7 @@ class BackupIT {
                                             .orElseThrow()
                                             .isAfter(gone));
         } finally {
+            server.kill();
             server.start();
         }
         Instant back = federation.now();
@@ -275,6 +318,27 @@ class BackupIT {
         federation.editSpec(BackupLocation.key("first"), spec -> spec.put("secretName", "first"));
 
         awaitBackedUp("Stored");
+    }
+
+    @Test
+    void aBackupOfTheControlClusterThatTakesTooLongIsGivenUp() {
+        federation.beforeArchive(() -> federation.skip(Duration.ofSeconds(91)));
+        federation.editSpec(
+                BackupLocation.key("first"),
+                spec -> spec.withObject("/controlCluster").put("interval", "1s"));
+
+        await().atMost(Duration.ofSeconds(20))
+                .untilAsserted(() ->
+                        assertThat(federation.events())
+                                .contains("BucketSlow: the backup took more than 90 s"));
+    }
+
+    private List<S3Object> objects(String folder) {
+        return server.client()
+                .listObjectsV2(request ->
+                        request.bucket(access.s3().bucket())
+                                .prefix("prod/eu/" + folder + "/volumes/"))
+                .contents();
     }
 
     private RecoveryOperation.Status run(String fields) {

@@ -54,6 +54,8 @@ import dev.portolan.replication.generation.DurableFileOps;
 import dev.portolan.replication.lease.VolumeLease;
 import dev.portolan.replication.mover.PeerAuthority;
 
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -87,7 +89,9 @@ public final class ReplicationTestbed implements AutoCloseable {
     public static final ResourceKey PLACEMENT_POLICY =
             new ResourceKey(ResourceType.PLACEMENT_POLICIES, SHOP, "all");
 
-    private final InstantSource clock = InstantSource.system();
+    private volatile Duration skipped = Duration.ZERO;
+    private volatile Runnable beforeArchive = () -> {};
+    private final InstantSource clock = () -> Instant.now().plus(skipped);
     private final PeerAuthority authority = PeerAuthority.create(clock.instant());
     private final FederationUid federation = new FederationUid(UUID.randomUUID().toString());
     private final Map<String, String> clusterIds = new ConcurrentHashMap<>();
@@ -297,7 +301,7 @@ public final class ReplicationTestbed implements AutoCloseable {
                                                         ports,
                                                         new BackupLocationController.ControlCluster(
                                                                 federation,
-                                                                archive -> archive.write(1),
+                                                                this::writeArchive,
                                                                 root))))
                                 .<Controller<?>>map(each -> each)
                                 .toList());
@@ -570,6 +574,21 @@ public final class ReplicationTestbed implements AutoCloseable {
         var key = new ResourceKey(ResourceType.RECOVERY_OPERATIONS, SHOP, name);
         return RecoveryOperation.read(store.get(key, ReadConsistency.LOCAL).orElseThrow().content())
                 .status();
+    }
+
+    /** Runs an action at the start of each backup of the control cluster. */
+    public void beforeArchive(Runnable action) {
+        beforeArchive = action;
+    }
+
+    private void writeArchive(OutputStream archive) throws IOException {
+        beforeArchive.run();
+        archive.write(1);
+    }
+
+    /** Moves the wall clock forward. */
+    public synchronized void skip(Duration time) {
+        skipped = skipped.plus(time);
     }
 
     public Instant now() {

@@ -1,6 +1,9 @@
 package dev.portolan.replication.fake;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.model.fixture.LoopbackPorts;
@@ -20,7 +23,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** A real S3 server on loopback, with one user. */
@@ -31,6 +36,7 @@ public final class SeaweedFs implements AutoCloseable {
 
     private final Path directory;
     private final List<String> command;
+    private final Map<String, Integer> ports = new HashMap<>();
     private final String endpoint;
     private final S3Client client;
     private Process process;
@@ -72,7 +78,8 @@ public final class SeaweedFs implements AutoCloseable {
                         "filer.port",
                         "filer.port.grpc",
                         "s3.port.grpc")) {
-            command.add("-" + part + "=" + LoopbackPorts.allocate());
+            ports.put(part, LoopbackPorts.allocate());
+            command.add("-" + part + "=" + ports.get(part));
         }
         command.addAll(List.of(options));
         client =
@@ -107,6 +114,38 @@ public final class SeaweedFs implements AutoCloseable {
                                     RequestBody.fromBytes(new byte[4096]))
                             != null;
                 });
+    }
+
+    /** Makes the server accept connections, and answer nothing until it is killed. */
+    public void freeze() throws IOException {
+        assertThat(
+                        new ProcessBuilder("sh", "-c", "kill -STOP " + process.pid())
+                                .start()
+                                .onExit()
+                                .join()
+                                .exitValue())
+                .isZero();
+    }
+
+    /**
+     * Makes a bucket take no further objects, as the server does when the bucket exceeds its quota.
+     */
+    public void fill(String bucket) throws IOException {
+        Path commands =
+                Files.writeString(
+                        directory.resolve("commands"),
+                        "fs.configure -locationPrefix=/buckets/" + bucket + "/ -readOnly -apply\n");
+        String master =
+                "-master=127.0.0.1:"
+                        + ports.get("master.port")
+                        + "."
+                        + ports.get("master.port.grpc");
+        Process shell =
+                new ProcessBuilder(command.getFirst(), "shell", master)
+                        .redirectInput(commands.toFile())
+                        .redirectErrorStream(true)
+                        .start();
+        assertThat(shell.getInputStream()).asString(UTF_8).contains("\"readOnly\"");
     }
 
     public void kill() {

@@ -101,6 +101,37 @@ class ProtectionStatusBuilderTest {
     }
 
     @Test
+    void backupsAreLateAfterTwoIntervalsWhetherOrNotThereWasOne() {
+        var waiting = backupStatusAt(Duration.ZERO, CONFIRMED);
+        var stored = waiting.withLastBackup(Optional.of(Instant.EPOCH.plus(Duration.ofHours(1))));
+
+        assertThat(backupStatusAt(Duration.ofHours(2), waiting).hasReason("NoBackup")).isTrue();
+        var late = backupStatusAt(Duration.ofHours(3), waiting);
+        assertThat(late.hasReason("BackupLate")).isTrue();
+        assertThat(backupStatusAt(Duration.ofHours(4), late).hasReason("BackupLate")).isTrue();
+        assertThat(backupStatusAt(Duration.ofHours(3), stored).hasReason("BackupLate")).isFalse();
+        assertThat(backupStatusAt(Duration.ofHours(4), stored).hasReason("BackupLate")).isTrue();
+    }
+
+    /** Returns the status under a policy with hourly backups, whose primary reports none. */
+    private static ProtectedApplication.Status backupStatusAt(
+            Duration time, ProtectedApplication.Status before) {
+        var policy =
+                Document.parse("{\"backup\": {\"location\": \"offsite\"}}")
+                        .read(ReplicationPolicy.Spec.class);
+        Instant now = Instant.EPOCH.plus(time);
+        var context =
+                new RecoveryContext(
+                        view(before, groupOn("default", VolumeGroupHost.NONE)),
+                        policy,
+                        new Term(1),
+                        new ReconcileTime(now, time));
+        var conditions = new ConditionList(before.conditions(), now);
+        return BackupCondition.update(before, context, conditions)
+                .withConditions(conditions.toList());
+    }
+
+    @Test
     void noConditionStaysTrueWithoutAPolicy() {
         var status =
                 ProtectionStatusBuilder.withoutPolicy(
