@@ -2,6 +2,7 @@ package dev.portolan.api.listener;
 
 import dev.portolan.api.flow.ClientConnection;
 import dev.portolan.api.flow.ConnectionLimits;
+import dev.portolan.model.net.HostPort;
 
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -115,8 +116,7 @@ public final class HttpsListener implements AutoCloseable {
 
     /** Returns {@code https://HOST:PORT}. */
     public String url() {
-        String host = endpoint.host();
-        return "https://" + (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port();
+        return "https://" + new HostPort(endpoint.host(), port());
     }
 
     /**

@@ -4,6 +4,7 @@ import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.dns.kubernetes.ApiServerAccess;
 import dev.portolan.members.connect.KubernetesClientSettings;
+import dev.portolan.model.net.HostPort;
 import dev.portolan.model.net.TlsIdentity;
 
 import io.fabric8.kubernetes.client.Config;
@@ -76,7 +77,7 @@ final class InformerClientFactory {
                     "not running in a pod with a service account; set endpoint or kubeconfig in the"
                             + " kubernetes plugin");
         }
-        String urlHost = host.contains(":") ? "[" + host + "]" : host;
+        String urlHost = HostPort.urlHost(host);
         return new ConfigBuilder()
                 .withAutoConfigure(false)
                 .withMasterUrl("https://" + urlHost + ":" + port)

@@ -1,5 +1,7 @@
 package dev.portolan.dns.server;
 
+import dev.portolan.model.net.HostPort;
+
 import java.util.Locale;
 import java.util.Optional;
 
@@ -46,6 +48,6 @@ public record ListenAddress(Scheme scheme, String host, int port) {
      */
     @Override
     public String toString() {
-        return scheme.prefix() + (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+        return scheme.prefix() + HostPort.urlHost(host) + ":" + port;
     }
 }

@@ -1,5 +1,7 @@
 package dev.portolan.dns.plugin.dnstap;
 
+import dev.portolan.model.net.HostPort;
+
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 
 import java.io.Closeable;
@@ -78,7 +80,7 @@ sealed interface DnstapCollector {
 
         @Override
         public String toString() {
-            return "tcp://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+            return "tcp://" + HostPort.urlHost(host) + ":" + port;
         }
     }
 

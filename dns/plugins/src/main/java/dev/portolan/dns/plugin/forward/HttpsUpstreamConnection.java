@@ -2,6 +2,7 @@ package dev.portolan.dns.plugin.forward;
 
 import dev.portolan.dns.upstream.UpstreamQuery;
 import dev.portolan.dns.wire.Reply;
+import dev.portolan.model.net.HostPort;
 
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -40,7 +41,7 @@ final class HttpsUpstreamConnection implements UpstreamConnection {
      */
     HttpsUpstreamConnection(Socket socket, String host, boolean usePost) throws IOException {
         this.socket = socket;
-        this.host = host.contains(":") ? "[" + host + "]" : host;
+        this.host = HostPort.urlHost(host);
         this.usePost = usePost;
         this.input = new BufferedInputStream(socket.getInputStream());
         this.output = socket.getOutputStream();

@@ -103,8 +103,7 @@ public final class GrpcSetup implements PluginSetup {
         private SocketAddress toSocketAddress(HostPort upstream) {
             String address = upstream.host();
             if (common.serverName().isEmpty()) {
-                return SocketAddress.inetSocketAddress(
-                        upstream.port(), address.contains(":") ? "[" + address + "]" : address);
+                return SocketAddress.inetSocketAddress(upstream.port(), HostPort.urlHost(address));
             }
             try {
                 byte[] bytes = InetAddress.ofLiteral(address).getAddress();
