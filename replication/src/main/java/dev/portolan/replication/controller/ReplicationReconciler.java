@@ -3,6 +3,7 @@ package dev.portolan.replication.controller;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication.Status;
+import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationOptions;
 import dev.portolan.replication.operation.BackupOperations;
 import dev.portolan.replication.operation.OperationDecider;
@@ -83,9 +84,12 @@ public final class ReplicationReconciler {
             Status status = ProtectionStatusBuilder.withoutPolicy(view.application(), now.wall());
             return new Result(
                     state,
-                    status.equals(before)
-                            ? List.of()
-                            : List.of(new ReplicationEffect.UpdateStatus(status)),
+                    Stream.concat(
+                                    view.promotedVolumeGroups().stream()
+                                            .flatMap(primary -> renewal(primary, term).stream()),
+                                    Stream.of(new ReplicationEffect.UpdateStatus(status))
+                                            .filter(_ -> !status.equals(before)))
+                            .toList(),
                     OperationDecider.failAll(
                             Stream.concat(
                                             view.operations().stream(),
@@ -175,6 +179,24 @@ public final class ReplicationReconciler {
                                                 && other.generation().value()
                                                         > primary.generation().value() + 1))
                 .isPresent();
+    }
+
+    /**
+     * Grants a primary's lease request and leaves the rest of its spec, because it may have no
+     * witness.
+     */
+    private static Optional<ReplicationEffect> renewal(VolumeGroup primary, Term term) {
+        VolumeGroup.Spec spec = primary.spec();
+        long request = primary.status().lease().request();
+        return spec.primary()
+                .filter(_ ->
+                        spec.epoch().equals(primary.status().epochSeen())
+                                && spec.renewed() != request)
+                .map(member ->
+                        new ReplicationEffect.ApplySpec(
+                                member,
+                                GroupName.parse(spec.group()),
+                                spec.withRenewed(request).withTerm(term)));
     }
 
     /**

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ReplicaStatus;
@@ -46,6 +48,24 @@ class MemberRolesIT {
             awaitSnapshots(federation, 1);
             assertThat(federation.status().phase()).isEqualTo("Protected");
             assertThat(federation.events()).noneMatch(event -> event.startsWith("Degraded"));
+        }
+    }
+
+    @Test
+    void aPrimaryWithoutAWitnessKeepsItsLeaseWhenThePolicyIsDeleted() throws Exception {
+        try (var federation = new ReplicationTestbed(root, "fra", "lon")) {
+            protect(federation);
+            awaitSnapshots(federation, 1);
+
+            federation.remove(ResourceKey.of(ResourceType.REPLICATION_POLICIES, "tight"));
+            federation.isolate("lon");
+
+            TestbedProbes.awaitStatus(federation, status -> status.hasReason("NoPolicy"));
+            // Two leases.
+            await().during(Duration.ofSeconds(4))
+                    .atMost(Duration.ofSeconds(20))
+                    .until(() ->
+                            federation.member("fra").listGroups().getFirst().status().writable());
         }
     }
 
