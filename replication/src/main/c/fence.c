@@ -192,15 +192,22 @@ static bool set_device(int seconds) {
 // Starts the timer. The file device.started tells a successor that it runs.
 static bool start_device(void) {
     struct watchdog_info info;
-    device = open(device_path, O_WRONLY | O_CLOEXEC);
+    device = open(device_path, O_WRONLY | O_NONBLOCK | O_CLOEXEC);
     if (device < 0) return report_device("open");
+    // The path may name a disk by mistake.
+    if (ioctl(device, WDIOC_GETSUPPORT, &info) != 0) {
+        report_device("find a watchdog at");
+        close(device);
+        device = -1;
+        return false;
+    }
     close(open("device.started", O_WRONLY | O_CREAT | O_CLOEXEC, 0644));
     // Linux remembers the magic character of an earlier user, and would stop the timer when this process dies. A write clears it.
     if (write(device, "\n", 1) < 0) return report_device("write to");
     if (!set_device(SHORT_DEVICE_SECONDS)) return report_device("set a short timeout of");
     // Without this feature, Linux stops the timer when this process dies.
     errno = ENOTSUP;
-    if (ioctl(device, WDIOC_GETSUPPORT, &info) != 0 || !(info.options & WDIOF_MAGICCLOSE)) return report_device("use the magic close of");
+    if (!(info.options & WDIOF_MAGICCLOSE)) return report_device("use the magic close of");
     return true;
 }
 
@@ -223,6 +230,7 @@ static void guard_with_device(void) {
     timeout = seconds;
     if (device < 0 && (earliest != NEVER || access("device.started", F_OK) == 0) && start_device()) unlink("device.error");
     if (earliest == NEVER) stop_device();
+    if (earliest == NEVER && device < 0) unlink("device.error");
     if (device < 0 || set_device(seconds)) return;
     if (seconds < SHORT_DEVICE_SECONDS) unguarded = earliest;
     ioctl(device, WDIOC_KEEPALIVE, NULL);

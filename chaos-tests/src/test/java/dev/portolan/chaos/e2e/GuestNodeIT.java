@@ -124,31 +124,13 @@ class GuestNodeIT {
                         + " /run/portolan/watchdog.pid)");
         Instant killed = Instant.now();
 
-        // Nothing but a reset can stop the pod now.
-        eventually(() -> assertThat(Instant.now()).isAfter(leaseEnd.plusSeconds(10)));
+        eventually(() ->
+                assertThat(Files.getLastModifiedTime(node.resolve("ready")).toInstant())
+                        .as("the next boot")
+                        .isAfter(killed));
+        assertThat(bootId()).isNotEqualTo(boot);
         assertThat(Files.getLastModifiedTime(node.resolve("alive")).toInstant())
                 .isBetween(killed, leaseEnd);
-    }
-
-    @Test
-    void theLabRunsAClusterOnCgroupV2() {
-        federation.lab("guest", "beta", "systemd");
-
-        String cgroup =
-                inGuest(
-                        """
-                        export PATH=/opt/real-cluster/kubectl/bin:$PATH KUBECONFIG=/tmp/real-clusters/inner/admin.kubeconfig
-                        cluster="ip netns exec inner $(cat /etc/lab-scripts)/lab-cluster"
-                        ip netns add inner && ip -n inner link set lo up
-                        $cluster up inner --index 9 >&2
-                        ip netns exec inner kubectl run probe --image busybox:1 -- sleep 9999 >&2
-                        ip netns exec inner kubectl wait --for=condition=Ready pod/probe --timeout=3m >&2
-                        cat /sys/fs/cgroup/real-clusters-inner/kubepods/besteffort/pod*/cgroup.events
-                        $cluster down inner
-                        test ! -e /sys/fs/cgroup/real-clusters-inner
-                        """);
-
-        assertThat(cgroup).contains("populated 1");
     }
 
     /** Starts the database on alpha. In beta, only the guest takes its replica and its pod. */

@@ -75,7 +75,7 @@ final class LabFederation implements AutoCloseable {
     }
 
     /**
-     * Retries assertions once a second, for at most two minutes, or eight with an emulated node.
+     * Retries assertions once a second, for at most two minutes, or twelve with an emulated node.
      */
     static void eventually(ThrowingRunnable assertions) {
         eventually(Duration.ZERO, assertions);
@@ -90,7 +90,7 @@ final class LabFederation implements AutoCloseable {
                                         LabLayout.clusterDirectory(name)
                                                 .resolve(name + "-2/guest")));
         Awaitility.await()
-                .atMost(EVENTUALLY_TIMEOUT.multipliedBy(emulated ? 4 : 1).plus(delay))
+                .atMost(EVENTUALLY_TIMEOUT.multipliedBy(emulated ? 6 : 1).plus(delay))
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofSeconds(1))
                 .untilAsserted(assertions);

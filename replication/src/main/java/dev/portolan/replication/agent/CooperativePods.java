@@ -20,6 +20,11 @@ final class CooperativePods implements PodFence {
     }
 
     @Override
+    public Optional<String> deviceFailure() {
+        return Optional.empty();
+    }
+
+    @Override
     public void extend(GroupClaims group, Supplier<Allowance> remaining) {}
 
     @Override

@@ -46,6 +46,12 @@ public interface PodFence {
     Pods inspect(GroupClaims group);
 
     /**
+     * Returns the reason why the node's hardware watchdog does not work. The pods are still killed
+     * while the fence lives.
+     */
+    Optional<String> deviceFailure();
+
+    /**
      * Sets the times after which the pods are frozen and killed, even if the agent has died. Needs
      * no API server.
      *

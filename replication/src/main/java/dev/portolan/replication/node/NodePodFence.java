@@ -84,8 +84,12 @@ public final class NodePodFence implements PodFence {
                         .sorted()
                         .findFirst()
                         .or(() -> Optional.ofNullable(armFailures.get(group.name())))
-                        .or(watchdog::deviceFailure)
                         .orElse(""));
+    }
+
+    @Override
+    public Optional<String> deviceFailure() {
+        return watchdog.deviceFailure();
     }
 
     @Override

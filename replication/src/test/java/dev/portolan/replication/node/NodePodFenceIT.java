@@ -186,18 +186,23 @@ class NodePodFenceIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"/dev/absent, cannot open /dev/absent", "/dev/null, timeout of /dev/null"})
-    void aHardwareWatchdogThatDoesNotWorkIsReportedAndStopsNoPod(String device, String reason)
-            throws Exception {
+    @CsvSource({"absent, cannot open", "disk, cannot find a watchdog at"})
+    void aHardwareWatchdogThatDoesNotWorkIsReportedAndHarmsNothing(
+            String name, String reason, @TempDir Path devices) throws Exception {
+        Path disk = Files.writeString(devices.resolve("disk"), "data");
         Process database = node.startApplication("db-0");
         fence.extend(DATA, LONG_LEASE);
 
-        node.replaceWatchdog(Map.of("WATCHDOG_DEVICE", device));
+        node.replaceWatchdog(Map.of("WATCHDOG_DEVICE", devices.resolve(name).toString()));
 
-        await().untilAsserted(() -> assertThat(fence.inspect(DATA).unguarded()).contains(reason));
+        await().untilAsserted(() ->
+                assertThat(fence.deviceFailure().orElse(""))
+                        .startsWith(reason + " " + devices.resolve(name)));
         assertThat(database.waitFor(GRACE)).isFalse();
-        node.replaceWatchdog();
-        await().untilAsserted(() -> assertThat(fence.inspect(DATA).unguarded()).isEmpty());
+        assertThat(fence.inspect(DATA).unguarded()).as("an obstacle to restores").isEmpty();
+        fence.release(DATA);
+        await().until(() -> fence.deviceFailure().isEmpty());
+        assertThat(disk).hasContent("data");
     }
 
     @Test
