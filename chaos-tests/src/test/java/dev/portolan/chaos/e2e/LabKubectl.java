@@ -57,4 +57,10 @@ record LabKubectl(List<String> prefix) {
     private List<String> commandWith(String... arguments) {
         return Stream.concat(prefix.stream(), Stream.of(arguments)).toList();
     }
+
+    /** Returns 34 for Kubernetes 1.34. */
+    int minorVersion() {
+        return Integer.parseInt(
+                Document.parse(run("get", "--raw", "/version")).text("minor").replace("+", ""));
+    }
 }

@@ -34,6 +34,14 @@ class MultiClusterServicesIT {
     private final LabKubectl beta;
     private final LabKubectl gamma;
 
+    /** A field with its comma, or nothing before Kubernetes 1.31. */
+    private final String preferClose;
+
+    /** The members' first IP family, and its type of DNS record. */
+    private final String family;
+
+    private final String addressType;
+
     MultiClusterServicesIT(LabFederation federation) {
         members =
                 LabFederation.MEMBERS.stream()
@@ -42,6 +50,10 @@ class MultiClusterServicesIT {
         alpha = members.get(0);
         beta = members.get(1);
         gamma = members.get(2);
+        preferClose =
+                alpha.minorVersion() >= 31 ? "\"trafficDistribution\": \"PreferClose\", " : "";
+        family = alpha.in("default").field("service/kubernetes", "{.spec.ipFamilies[0]}");
+        addressType = family.equals("IPv4") ? "A" : "AAAA";
     }
 
     @BeforeAll
@@ -54,7 +66,7 @@ class MultiClusterServicesIT {
         String commonExports =
                 export("peers", "clusterIP: None, " + ONE_PORT)
                         + export("local", "internalTrafficPolicy: Local, " + ONE_PORT)
-                        + export("near", "trafficDistribution: PreferClose, " + ONE_PORT)
+                        + export("near", preferClose + ONE_PORT)
                         + export("brief", ONE_PORT);
         alpha.apply(
                 pod("alpha", 8080)
@@ -65,11 +77,12 @@ class MultiClusterServicesIT {
                         + export("alias", "type: ExternalName, externalName: example.org")
                         + export(
                                 "full",
-                                """
-                                sessionAffinity: ClientIP, trafficDistribution: PreferClose,
-                                  ports: [{name: http, port: 42, appProtocol: http}, {name: udp, port: 42, protocol: UDP}]
-                                """
-                                        .strip()));
+                                preferClose
+                                        + """
+                                        sessionAffinity: ClientIP,
+                                          ports: [{name: http, port: 42, appProtocol: http}, {name: udp, port: 42, protocol: UDP}]
+                                        """
+                                                .strip()));
         gamma.apply(pod("gamma", 8080));
         alpha.run("wait", "--for=condition=Ready", "--timeout=2m", "serviceexport/full");
         beta.apply(
@@ -109,13 +122,13 @@ class MultiClusterServicesIT {
                     .isEqualTo(
                             Document.parse(
                                             """
-                                            {"type": "ClusterSetIP", "ips": ["%s"], "ipFamilies": ["IPv4"],
-                                             "internalTrafficPolicy": "Cluster", "trafficDistribution": "PreferClose",
+                                            {"type": "ClusterSetIP", "ips": ["%s"], "ipFamilies": ["%s"],
+                                             "internalTrafficPolicy": "Cluster", %s
                                              "sessionAffinity": "ClientIP", "sessionAffinityConfig": {"clientIP": {"timeoutSeconds": 10800}},
                                              "ports": [{"name": "http", "port": 42, "protocol": "TCP", "appProtocol": "http"},
                                                        {"name": "udp", "port": 42, "protocol": "UDP"}]}
                                             """
-                                                    .formatted(address))
+                                                    .formatted(address, family, preferClose))
                                     .node());
             assertThat(imported.labels()).containsEntry("tier", "gold");
             assertThat(imported.text("status", "endpointSliceObjects")).isEqualTo("Present");
@@ -125,7 +138,7 @@ class MultiClusterServicesIT {
                                     "endpointslice/portolan-import-full.alpha",
                                     "{.metadata.ownerReferences[0].uid}"))
                     .isEqualTo(imported.uid());
-            assertThat(lookup("A", "full")).contains(address);
+            assertThat(lookup(addressType, "full")).contains(address);
             assertThat(lookup("SRV", "_http._tcp.full")).contains("42 full.mcs");
         });
     }
@@ -160,8 +173,9 @@ class MultiClusterServicesIT {
                                         "{.endpoints[0].conditions.ready}"))
                         .isEqualTo("true"));
         assumeTrue(
-                service.equals("local") || beta.get("nodes").toJson().contains(ZONE),
-                "needs nodes with zones");
+                service.equals("local")
+                        || (!preferClose.isEmpty() && beta.get("nodes").toJson().contains(ZONE)),
+                "needs Kubernetes 1.31, and nodes with zones");
         if (service.equals("near")) {
             String hint = "{.endpoints[0].hints.forZones[0].name}";
             eventually(() ->
@@ -186,8 +200,8 @@ class MultiClusterServicesIT {
                             gamma.field(
                                     "serviceimport/peers",
                                     "{.spec.type} {.spec.ipFamilies[*]} {.spec.ips}"))
-                    .isEqualTo("Headless IPv4");
-            assertThat(lookup("A", "peers")).contains(inAlpha, inBeta);
+                    .isEqualTo("Headless " + family);
+            assertThat(lookup(addressType, "peers")).contains(inAlpha, inBeta);
             assertThat(lookup("SRV", "peers"))
                     .contains("8080 web.alpha.peers", "8081 web.beta.peers");
             assertThat(responders(gamma, "web.beta.peers", 8081)).containsOnly("beta");

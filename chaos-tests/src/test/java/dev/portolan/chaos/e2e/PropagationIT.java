@@ -3,6 +3,7 @@ package dev.portolan.chaos.e2e;
 import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;
@@ -81,7 +82,10 @@ class PropagationIT {
     @Test
     void referencedSecretsArePropagated() {
         eventually(() ->
-                assertThat(alpha.field("secrets", "{.items[*].metadata.name}"))
+                assertThat(
+                                alpha.field(
+                                        "secrets",
+                                        "{.items[?(@.type!='kubernetes.io/service-account-token')].metadata.name}"))
                         .isEqualTo("certificate csi registry"));
     }
 
@@ -105,6 +109,7 @@ class PropagationIT {
 
     @Test
     void aStatefulSetRolloutEndsWhenAllPodsAreReplaced() {
+        assumeTrue(alpha.minorVersion() >= 27, "a divided StatefulSet needs Kubernetes 1.27");
         control.run("rollout", "status", "statefulset/db", "--timeout=2m");
         control.run("set", "env", "statefulset/db", "VERSION=2");
         control.run("rollout", "status", "statefulset/db", "--timeout=2m");
@@ -143,7 +148,13 @@ class PropagationIT {
 
     @Test
     void anAutoscalerInTheMemberOwnsTheReplicas() {
-        alpha.run("autoscale", "deployment/scaled", "--min=3", "--max=4");
+        alpha.apply(
+                """
+                apiVersion: autoscaling/v1
+                kind: HorizontalPodAutoscaler
+                metadata: {name: scaled}
+                spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: scaled}, minReplicas: 3, maxReplicas: 4}
+                """);
         control.run(
                 "wait",
                 "deployment/scaled",

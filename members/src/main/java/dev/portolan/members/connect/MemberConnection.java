@@ -212,8 +212,7 @@ public final class MemberConnection implements AutoCloseable {
             response =
                     existing.isPresent()
                             ? applyOver(path, object, existing.get(), term, guard)
-                            : ServerSideApplyRequests.send(
-                                    api, path, withFencing(object, existing, term), true);
+                            : create(path, withFencing(object, existing, term));
             if (response.isSuccess()) {
                 return object.has("status")
                         ? applyStatusSubresource(path, object, response.body(), action)
@@ -228,6 +227,24 @@ public final class MemberConnection implements AutoCloseable {
             }
         }
         throw api.refused(action, response);
+    }
+
+    /**
+     * Kubernetes 1.22 refuses {@link #ONLY_IF_ABSENT} in a new Service, and so shows that there is
+     * none.
+     */
+    private MemberApi.Response create(String path, Document body) {
+        MemberApi.Response response = ServerSideApplyRequests.send(api, path, body, true);
+        return response.code() == 500
+                        && response.body()
+                                .text("message")
+                                .contains("resourceVersion should not be set")
+                ? ServerSideApplyRequests.send(
+                        api,
+                        path,
+                        body.edit(root -> root.withObject("/metadata").remove("resourceVersion")),
+                        false)
+                : response;
     }
 
     private MemberApi.Response applyOver(
