@@ -93,7 +93,7 @@ class NetworkStorageIT {
 
                 postgres.unprotect();
                 postgres.on("alpha").run("delete", "pvc", "--all");
-                failsOverAndBackWithoutCopying(postgres);
+                failsOverAndBackWithoutCopying(postgres, storage);
             }
         } finally {
             unmount();
@@ -101,14 +101,21 @@ class NetworkStorageIT {
         }
     }
 
-    private void failsOverAndBackWithoutCopying(ProtectedPostgres postgres) {
+    private void failsOverAndBackWithoutCopying(ProtectedPostgres postgres, Storage storage) {
         postgres.protect(SHARED);
         assertThat(postgres.status("conditions[?(@.type=='SharedStorage')].status"))
                 .isEqualTo("True");
         String path = pathOfVolume(postgres);
 
+        String lost = postgres.primary();
         ProtectedPostgres.Recovery recovery =
-                postgres.failOver(MemberFault.PARTITION_WITHOUT_AGENTS);
+                postgres.failOverAndRepair(MemberFault.PARTITION_WITHOUT_AGENTS, () -> {});
+        if (storage == Storage.CEPH) {
+            // CephFS has put the client that was cut off on its blocklist.
+            eventually(() -> assertThat(postgres.status("reason")).contains("mount it again"));
+            restart(lost);
+        }
+        postgres.awaitReturnOf(lost);
         System.out.println("shared: " + recovery);
 
         assertThat(pathOfVolume(postgres)).isEqualTo(path);
@@ -123,6 +130,29 @@ class NetworkStorageIT {
         postgres.dr("relocate", "--to", recovery.from(), "--yes").success();
         assertThat(postgres.awaitRecovery(moveTime).lostCommits()).isZero();
         assertThat(pathOfVolume(postgres)).isEqualTo(path);
+        startsNothingWithoutTheMount(postgres, path);
+    }
+
+    private void startsNothingWithoutTheMount(ProtectedPostgres postgres, String path) {
+        String node = postgres.primary();
+        federation.lab(
+                "exec", node, "sh", "-ec", "umount --lazy %s; mkdir %s".formatted(MOUNT, path));
+        postgres.onPrimary().run("delete", "pod/postgres-0");
+
+        eventually(() -> assertThat(postgres.status("reason")).contains("no working mount"));
+        eventually(() ->
+                assertThat(
+                                postgres.onPrimary()
+                                        .field(
+                                                "pod/postgres-0",
+                                                "{.status.initContainerStatuses[0].state}"))
+                        .contains("running"));
+        assertThat(federation.lab("exec", node, "sh", "-ec", "sleep 10; ls -A " + path)).isEmpty();
+
+        federation.lab(
+                "exec", node, "sh", "-ec", "rmdir %s; bash -e /run/rc/rc.local".formatted(path));
+        postgres.awaitProtected();
+        assertThat(postgres.newlyLost()).isEmpty();
     }
 
     private static String pathOfVolume(ProtectedPostgres postgres) {
@@ -154,9 +184,13 @@ class NetworkStorageIT {
     private void unmount() throws IOException {
         for (String member : MEMBERS) {
             Files.deleteIfExists(LabLayout.clusterDirectory(member).resolve("rc.local"));
-            MemberFault.POWER_CUT.inject(federation, member);
-            MemberFault.POWER_CUT.repair(federation, member);
+            restart(member);
         }
+    }
+
+    private void restart(String member) {
+        MemberFault.POWER_CUT.inject(federation, member);
+        MemberFault.POWER_CUT.repair(federation, member);
     }
 
     private void server(Storage storage, String command, String... arguments) {

@@ -214,18 +214,25 @@ final class ProtectedPostgres implements AutoCloseable {
 
     /** Like {@link #failOver(MemberFault)}, with a step that follows the fault. */
     Recovery failOver(MemberFault fault, Runnable next) {
+        Recovery recovery = failOverAndRepair(fault, next);
+        awaitReturnOf(recovery.from());
+        return recovery;
+    }
+
+    /**
+     * Like {@link #failOver(MemberFault, Runnable)}, but does not wait for the former primary's
+     * return.
+     */
+    Recovery failOverAndRepair(MemberFault fault, Runnable next) {
         String lost = primary();
         Instant faultTime = Instant.now();
-        Recovery recovery;
         fault.inject(federation, lost);
         try {
             next.run();
-            recovery = awaitRecovery(faultTime);
+            return awaitRecovery(faultTime);
         } finally {
             fault.repair(federation, lost);
         }
-        awaitReturnOf(lost);
-        return recovery;
     }
 
     /** Waits for another primary, and checks its data, its DNS name and the reported loss. */

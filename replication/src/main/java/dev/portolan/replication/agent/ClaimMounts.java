@@ -29,8 +29,11 @@ public interface ClaimMounts {
     /** Makes the node forget the file content that it has cached. A simulated member has none. */
     default void dropPageCache() {}
 
-    /** Returns true if a directory of the node exists. A simulated member has none. */
-    default boolean hasHostDirectory(String path) {
+    /**
+     * Returns true if a directory of the node exists, on another file system than a local one. A
+     * simulated member has none.
+     */
+    default boolean hasSharedDirectory(String path) {
         return false;
     }
 

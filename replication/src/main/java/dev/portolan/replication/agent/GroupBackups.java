@@ -287,7 +287,11 @@ final class GroupBackups {
             BackupProblem.Reason reason = BucketException.problemOf(e).reason();
             if (reason == BackupProblem.Reason.BucketFull
                     || reason == BackupProblem.Reason.BackupFailed) {
-                prune(repository, rule);
+                try {
+                    prune(repository, rule);
+                } catch (IOException second) {
+                    e.addSuppressed(second);
+                }
             }
             throw e;
         }

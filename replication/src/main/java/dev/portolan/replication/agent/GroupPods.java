@@ -1,8 +1,10 @@
 package dev.portolan.replication.agent;
 
 import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.SharedStorage;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupHost;
+import dev.portolan.replication.csiaddons.SharedVolumes;
 import dev.portolan.replication.generation.WritePause;
 
 import org.slf4j.Logger;
@@ -78,6 +80,7 @@ final class GroupPods {
         }
         ports.member()
                 .find(claims.name())
+                .filter(this::hasItsStorage)
                 .map(group -> group.status().host())
                 .filter(host -> host.node().equals(ports.node().name()))
                 .ifPresent(host ->
@@ -86,6 +89,12 @@ final class GroupPods {
                                 fence.admit(claims, gate::allowance);
                             }
                         }));
+    }
+
+    private boolean hasItsStorage(VolumeGroup group) {
+        return !(group.spec().mover().externalStorage().orElse(null)
+                        instanceof SharedStorage storage)
+                || SharedVolumes.isMounted(storage, ports.directories()::hasSharedDirectory);
     }
 
     /**
@@ -223,6 +232,8 @@ final class GroupPods {
     VolumeGroupHost report(EpochLedger ledger, boolean writable) {
         boolean awaitingPod = !writable && awaitedIn.equals(Optional.of(ledger.epochSeen()));
         PodFence.Pods pods = fence.inspect(claims());
+        String unguarded =
+                pods.unguarded().isEmpty() ? fence.deviceFailure().orElse("") : pods.unguarded();
         boolean runsWithoutRole =
                 !ledger.isWriter() && pods.running() && pods.unguarded().isEmpty();
         return VolumeGroupHost.of(
@@ -231,7 +242,7 @@ final class GroupPods {
                         awaitingPod,
                         runsWithoutRole
                                 ? "a pod that uses the claims runs without a lease"
-                                : pods.unguarded(),
+                                : unguarded,
                         ledger.writer())
                 .withVolumes(ledger.volumes());
     }

@@ -25,6 +25,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * One attempt of the {@link ExternalStorageEngine} at an action. Each action starts from stored
@@ -162,9 +163,7 @@ final class MirrorPass {
     String serveAsPrimary() {
         Optional<MirrorRecords.Stored> previous = records.newest();
         // The replica accepts a record only after it has unmounted the volumes.
-        if (previous.filter(this::isAcknowledged).isPresent()) {
-            fences.release();
-        }
+        previous.filter(this::isCurrent).stream().flatMap(this::holdersOf).forEach(fences::release);
         List<MirrorRecord.Volume> volumes = describeVolumes();
         List<VolumeReplication> replications = replications();
         Optional<String> waiting = promote(replications);
@@ -186,11 +185,10 @@ final class MirrorPass {
         return stored.manifest().id().epoch().equals(ledger.epochSeen());
     }
 
-    private boolean isAcknowledged(MirrorRecords.Stored stored) {
-        return isCurrent(stored)
-                && parts.replicator().acknowledged().stream()
-                        .anyMatch(
-                                peer -> peer.generation().equals(stored.manifest().id().number()));
+    private Stream<ClusterName> holdersOf(MirrorRecords.Stored stored) {
+        return parts.replicator().acknowledged().stream()
+                .filter(peer -> peer.generation().equals(stored.manifest().id().number()))
+                .map(VolumeGroup.TargetProgress::member);
     }
 
     /** Returns the time of the oldest volume's copy, unless a clock puts it in the future. */
@@ -259,7 +257,7 @@ final class MirrorPass {
         }
         parts.ledger().update(ledger.clearWriter());
         parts.generations().dropDiverged(spec);
-        fences.release();
+        spec.primary().ifPresent(fences::release);
         replications.forEach(this::resyncIfDiscarded);
         if (settings instanceof SharedStorage) {
             releaseClaims();
@@ -358,7 +356,7 @@ final class MirrorPass {
                                             + ", the driver of the VolumeReplicationClass");
             case SharedStorage shared ->
                     SharedVolumes.unusable(
-                            shared, volume, environment.ports().directories()::hasHostDirectory);
+                            shared, volume, environment.ports().directories()::hasSharedDirectory);
         };
     }
 

@@ -67,7 +67,7 @@ public final class NetworkFences {
      * @param cidrs empty if they are unknown, so that a person has to name them
      */
     public Optional<String> hold(ClusterName member, List<String> cidrs, String className) {
-        String name = "portolan-" + member + "-" + className;
+        String name = nameOf(member, className);
         Document fence =
                 api.get(NetworkFence, Namespace.NONE, name)
                         .orElseGet(() -> NetworkFence.named(Namespace.NONE, name));
@@ -102,9 +102,16 @@ public final class NetworkFences {
                                 + (report.isEmpty() ? "" : ": " + report));
     }
 
-    /** Gives up this group's share in every fence. */
-    public void release() {
+    private static String nameOf(ClusterName member, String className) {
+        return "portolan-" + member + "-" + className;
+    }
+
+    /** Gives up this group's share in the fences of a member. */
+    public void release(ClusterName member) {
         for (Document fence : api.list(NetworkFence, holder)) {
+            if (!fence.name().equals(nameOf(member, fence.text("spec", "networkFenceClassName")))) {
+                continue;
+            }
             api.save(
                     NetworkFence,
                     fence.edit(root -> {

@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 
 class NetworkFencesTest {
+    private static final ClusterName FRA = new ClusterName("fra");
+
     private final FakeStorageApi api = new FakeStorageApi();
     private final NetworkFences cart = new NetworkFences(api, GroupName.parse("shop/cart/data"));
     private final NetworkFences db = new NetworkFences(api, GroupName.parse("shop/db/data"));
@@ -29,15 +31,22 @@ class NetworkFencesTest {
     void theLastGroupLiftsTheFence() {
         assertThat(holds(db, "10.0.0.1/32")).isTrue();
 
-        cart.release();
+        cart.release(FRA);
         assertThat(fence().text("spec", "fenceState")).isEqualTo("Fenced");
-        db.release();
+        db.release(FRA);
         assertThat(fence().text("spec", "fenceState")).isEqualTo("Unfenced");
     }
 
     @Test
+    void aMemberThatReplacesTheFencedOneLiftsNothing() {
+        cart.release(new ClusterName("lon"));
+
+        assertThat(fence().text("spec", "fenceState")).isEqualTo("Fenced");
+    }
+
+    @Test
     void theSuccessOfUnfencingDoesNotCountForTheNextFence() {
-        cart.release();
+        cart.release(FRA);
         succeed();
 
         assertThat(holds(db, "10.0.0.1/32")).isFalse();
@@ -50,7 +59,7 @@ class NetworkFencesTest {
     }
 
     private static boolean holds(NetworkFences fences, String cidr) {
-        return fences.hold(new ClusterName("fra"), List.of(cidr), "ceph").isEmpty();
+        return fences.hold(FRA, List.of(cidr), "ceph").isEmpty();
     }
 
     private void succeed() {

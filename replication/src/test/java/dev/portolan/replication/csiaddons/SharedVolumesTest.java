@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.SharedStorage;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +38,16 @@ class SharedVolumesTest {
         assertReason(
                 SharedVolumes.unusable(storage, volume, found -> !found.endsWith("missing")),
                 reason);
+    }
+
+    @Test
+    void aNodeWithoutTheMountHasNoUsableVolume() {
+        var storage = new SharedStorage(PAIR, Optional.of("/mnt/ceph"), Optional.empty());
+        var volume = volume(MirrorRecord.Volume.HOST_PATH, "/mnt/ceph/a", "Filesystem", false);
+
+        assertReason(
+                SharedVolumes.unusable(storage, volume, _ -> false),
+                "no working mount at /mnt/ceph;");
     }
 
     @ParameterizedTest
