@@ -133,10 +133,7 @@ class MultiClusterServicesIT {
             assertThat(imported.labels()).containsEntry("tier", "gold");
             assertThat(imported.text("status", "endpointSliceObjects")).isEqualTo("Present");
             assertThat(condition(gamma, "serviceimport/full", "Ready")).isEqualTo("True Ready");
-            assertThat(
-                            gamma.field(
-                                    "endpointslice/portolan-import-full.alpha",
-                                    "{.metadata.ownerReferences[0].uid}"))
+            assertThat(gamma.field(slice("full", "alpha"), "{.metadata.ownerReferences[0].uid}"))
                     .isEqualTo(imported.uid());
             assertThat(lookup(addressType, "full")).contains(address);
             assertThat(lookup("SRV", "_http._tcp.full")).contains("42 full.mcs");
@@ -167,10 +164,7 @@ class MultiClusterServicesIT {
     @ValueSource(strings = {"local", "near"})
     void routingFieldsKeepTrafficInTheLocalCluster(String service) {
         eventually(() ->
-                assertThat(
-                                beta.field(
-                                        "endpointslice/portolan-import-" + service + ".alpha",
-                                        "{.endpoints[0].conditions.ready}"))
+                assertThat(beta.field(slice(service, "alpha"), "{.endpoints[0].conditions.ready}"))
                         .isEqualTo("true"));
         assumeTrue(
                 service.equals("local")
@@ -179,14 +173,10 @@ class MultiClusterServicesIT {
         if (service.equals("near")) {
             String hint = "{.endpoints[0].hints.forZones[0].name}";
             eventually(() ->
-                    assertThat(beta.field("endpointslice/portolan-import-near.beta", hint))
-                            .isEqualTo(
-                                    beta.field(
-                                            "endpointslice/portolan-import-near.beta",
-                                            "{.endpoints[0].zone}"))
+                    assertThat(beta.field(slice("near", "beta"), hint))
+                            .isEqualTo(beta.field(slice("near", "beta"), "{.endpoints[0].zone}"))
                             .isNotEmpty());
-            assertThat(beta.field("endpointslice/portolan-import-near.alpha", hint))
-                    .isEqualTo("remote.portolan.dev");
+            assertThat(beta.field(slice("near", "alpha"), hint)).isEqualTo("remote.portolan.dev");
         }
         eventually(() -> assertThat(responders(beta, service, 42)).containsOnly("beta"));
     }
@@ -307,6 +297,14 @@ class MultiClusterServicesIT {
                 "serviceimports,services,endpointslices",
                 "-l",
                 "multicluster.kubernetes.io/service-name=" + service);
+    }
+
+    private String slice(String service, String exporter) {
+        return "endpointslice/portolan-import-"
+                + service
+                + "."
+                + exporter
+                + (family.equals("IPv4") ? "" : ".ipv6");
     }
 
     private String lookup(String type, String name) {
