@@ -1,6 +1,7 @@
 package dev.portolan.replication.generation;
 
 import dev.portolan.replication.linux.FileStatus;
+import dev.portolan.replication.linux.FileSystemMagic;
 import dev.portolan.replication.pages.NamespaceShares;
 
 import java.io.IOException;
@@ -28,9 +29,6 @@ import java.util.List;
 final class ChangeStamps {
     static final Duration SETTLE_TIME = Duration.ofSeconds(1);
 
-    static final int EXT4 = 0xef53;
-    private static final int XFS = 0x58465342;
-    private static final int BTRFS = 0x9123683e;
     private static final long SECOND_NANOS = 1_000_000_000;
 
     private static final int CHUNK_ENTRIES = 512;
@@ -49,7 +47,9 @@ final class ChangeStamps {
      * @param fileSystem a magic number of statfs(2)
      */
     static boolean areReliableOn(int fileSystem) {
-        return fileSystem == EXT4 || fileSystem == XFS || fileSystem == BTRFS;
+        return fileSystem == FileSystemMagic.EXT4
+                || fileSystem == FileSystemMagic.XFS
+                || fileSystem == FileSystemMagic.BTRFS;
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.portolan.replication.generation;
 
 import dev.portolan.replication.generation.ManifestEntry.Data;
 import dev.portolan.replication.linux.FileStatus;
+import dev.portolan.replication.linux.FileSystemMagic;
 import dev.portolan.replication.linux.FileType;
 import dev.portolan.replication.linux.Inode;
 import dev.portolan.replication.linux.OpenDirectory;
@@ -103,7 +104,7 @@ final class VolumeScanner {
         }
         int fileSystem = root.fileSystemType();
         stampsAreReliable = ChangeStamps.areReliableOn(fileSystem);
-        mayClone = stampsAreReliable && fileSystem != ChangeStamps.EXT4;
+        mayClone = stampsAreReliable && fileSystem != FileSystemMagic.EXT4;
         cloningWorks = false;
         firstLinks.clear();
         scanDirectory(path, root, status, changes.isReplaced(path));

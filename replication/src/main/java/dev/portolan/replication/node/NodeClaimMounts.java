@@ -6,6 +6,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.agent.ClaimMounts;
+import dev.portolan.replication.linux.FileSystemMagic;
 import dev.portolan.replication.linux.FileType;
 import dev.portolan.replication.linux.Inode;
 
@@ -16,7 +17,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -25,10 +25,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * path may be an empty directory of the node. Thread-safe.
  */
 public final class NodeClaimMounts implements ClaimMounts {
-    /** The magic numbers in statfs(2) of ext4, XFS, Btrfs, ZFS, tmpfs and OverlayFS. */
-    private static final Set<Integer> LOCAL_FILE_SYSTEMS =
-            Set.of(0xef53, 0x58465342, 0x9123683e, 0x2fc12fc1, 0x01021994, 0x794c7630);
-
     private record Mount(PodCgroup pod, String claim) {}
 
     private record Volume(String uid, Path directory) {}
@@ -60,7 +56,7 @@ public final class NodeClaimMounts implements ClaimMounts {
     public boolean hasSharedDirectory(String path) {
         try (Inode directory = Inode.ofTrusted(node.followLinks(node.resolve(path)))) {
             return directory.status().type() == FileType.DIRECTORY
-                    && !LOCAL_FILE_SYSTEMS.contains(directory.fileSystemType());
+                    && !FileSystemMagic.isLocal(directory.fileSystemType());
         } catch (IOException _) {
             return false; // It is missing, or the storage refuses this node.
         }
