@@ -99,7 +99,7 @@ public final class ManagedMetadata {
      * imported service.
      */
     public static boolean isImport(Document object) {
-        return "import".equals(object.labels().get(DERIVED));
+        return object.text("metadata", "labels", DERIVED).equals("import");
     }
 
     /** Returns true if the federation has created a Namespace that is not being deleted. */

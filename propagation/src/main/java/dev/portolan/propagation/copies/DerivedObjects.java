@@ -91,9 +91,10 @@ final class DerivedObjects {
 
     /** Returns true if an object is or was part of an import. */
     static boolean isImport(ResourceKey key, MemberView before, MemberView after) {
-        return Stream.of(before, after)
-                .map(view -> view.managedObjects().get(key))
-                .anyMatch(copy -> copy != null && ManagedMetadata.isImport(copy));
+        return ImportPlanner.TYPES.contains(key.type())
+                && Stream.of(before, after)
+                        .map(view -> view.managedObjects().get(key))
+                        .anyMatch(copy -> copy != null && ManagedMetadata.isImport(copy));
     }
 
     /** Returns the objects for a later state. */

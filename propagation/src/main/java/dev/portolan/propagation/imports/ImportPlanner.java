@@ -31,6 +31,13 @@ import java.util.function.Consumer;
  * EndpointSlices and, unless it is headless, a {@link DerivedService}. No I/O; for one thread.
  */
 public final class ImportPlanner {
+    /** The types of the objects that make up an import. */
+    public static final Set<ResourceType> TYPES =
+            Set.of(
+                    ResourceType.SERVICE_IMPORTS,
+                    ResourceType.SERVICES,
+                    ResourceType.ENDPOINT_SLICES);
+
     /** The supported API versions of ServiceImport, newest first. */
     private static final List<String> IMPORT_VERSIONS =
             List.of("multicluster.x-k8s.io/v1beta1", "multicluster.x-k8s.io/v1alpha1");

@@ -122,6 +122,10 @@ public record MemberView(
     /** Returns the view with the outcome of one object's plan. */
     public MemberView withOutcome(
             ResourceKey key, Optional<String> problem, Optional<ControlFinding> finding) {
+        if (problem.equals(Optional.ofNullable(problems.get(key)))
+                && finding.equals(Optional.ofNullable(findings.get(key)))) {
+            return this;
+        }
         return with().problems(PersistentMap.copyOf(problems).updated(key, problem))
                 .findings(PersistentMap.copyOf(findings).updated(key, finding))
                 .build();

@@ -206,7 +206,9 @@ final class PlacementStatusBuilder {
      */
     private List<String> rolloutProblems(WorkloadReport report, Document copy) {
         List<String> problems = new ArrayList<>();
-        if (report.replicas() - report.updated() > StatefulSetOrdinals.partition(copy)
+        // A finished rollout is told without parsing the copy.
+        if (report.replicas() > report.updated()
+                && report.replicas() - report.updated() > StatefulSetOrdinals.partition(copy)
                 && RolloutHistory.WORKLOAD_TYPES.contains(workload.type())
                 && !copy.text("spec", "updateStrategy", "type").equals("OnDelete")) {
             problems.add("the rollout has not finished");
