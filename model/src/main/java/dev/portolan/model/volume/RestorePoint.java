@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -42,17 +41,10 @@ public record RestorePoint(Generation generation, Instant time, Optional<Source>
      *     otherwise empty
      */
     public record Source(ClusterName member, String group, String copy, String location) {
-        private static final Pattern LOCATION =
-                Pattern.compile("rollback: .*, location ([^\\s;]+)");
 
         /** Creates a source in a member. */
         public Source(ClusterName member, String group, String copy) {
             this(member, group, copy, "");
-        }
-
-        /** Returns the location that the reason of a rollback's grant names. */
-        public static Optional<String> locationIn(String grantReason) {
-            return LOCATION.matcher(grantReason).results().map(match -> match.group(1)).findFirst();
         }
 
         @JsonIgnore

@@ -20,10 +20,10 @@ import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.replication.lifecycle.ReleaseCheck;
 import dev.portolan.replication.lifecycle.StaleVolumeCheck;
-import dev.portolan.replication.recovery.GrantCause;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 import dev.portolan.replication.view.ApplicationViewReader;
+import dev.portolan.replication.view.GrantCause;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

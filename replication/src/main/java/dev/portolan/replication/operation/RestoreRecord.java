@@ -8,8 +8,8 @@ import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.replication.recovery.GroupDecision;
 import dev.portolan.replication.recovery.RecoveryContext;
-import dev.portolan.replication.recovery.RollbackGrant;
 import dev.portolan.replication.view.ApplicationView;
+import dev.portolan.replication.view.RollbackGrant;
 
 import java.time.Instant;
 import java.util.Comparator;

@@ -6,6 +6,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
+import dev.portolan.replication.view.RollbackGrant;
 
 import java.util.Optional;
 

@@ -8,6 +8,7 @@ import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.Spec;
 import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
+import dev.portolan.replication.view.GrantCause;
 
 import java.util.ArrayList;
 import java.util.Comparator;

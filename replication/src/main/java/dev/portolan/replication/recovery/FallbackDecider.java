@@ -13,6 +13,8 @@ import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
+import dev.portolan.replication.view.GrantCause;
+import dev.portolan.replication.view.RollbackGrant;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -12,6 +12,7 @@ import dev.portolan.model.volume.VolumeGroup.Target;
 import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.lease.VolumeLease.Entry;
 import dev.portolan.replication.view.ApplicationView;
+import dev.portolan.replication.view.GrantCause;
 
 import java.util.ArrayList;
 import java.util.List;

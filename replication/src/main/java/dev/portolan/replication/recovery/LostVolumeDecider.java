@@ -6,6 +6,7 @@ import dev.portolan.model.volume.Obstacle;
 import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
+import dev.portolan.replication.view.RollbackGrant;
 
 import java.util.ArrayList;
 import java.util.List;

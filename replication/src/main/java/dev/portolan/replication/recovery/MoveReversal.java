@@ -11,6 +11,7 @@ import dev.portolan.replication.lease.VolumeLease;
 import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
+import dev.portolan.replication.view.GrantCause;
 
 import java.time.Duration;
 import java.util.List;

@@ -7,6 +7,7 @@ import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.replication.ReplicationOptions;
 import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
 import dev.portolan.replication.view.ApplicationView;
+import dev.portolan.replication.view.GrantCause;
 
 import java.time.Duration;
 import java.util.Optional;

@@ -14,6 +14,7 @@ import dev.portolan.replication.ReplicationOptions;
 import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
+import dev.portolan.replication.view.RollbackGrant;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -101,8 +101,10 @@ public record BackupView(
         // A granted restore outlives its operation.
         for (ApplicationView.GroupView group : groups) {
             group.grant()
-                    .flatMap(grant -> RestorePoint.Source.locationIn(grant.reason()))
-                    .ifPresent(names::add);
+                    .flatMap(grant -> RollbackGrant.pointOf(grant.reason()))
+                    .flatMap(RestorePoint::source)
+                    .filter(RestorePoint.Source::isBackup)
+                    .ifPresent(source -> names.add(source.location()));
         }
         return new BackupView(
                 Maps.toMap(names, name -> locate(store, name)),

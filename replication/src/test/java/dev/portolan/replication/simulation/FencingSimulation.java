@@ -8,8 +8,8 @@ import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.replication.agent.SimulatedAgent;
-import dev.portolan.replication.recovery.GrantCause;
 import dev.portolan.replication.simulation.SimulatedAgentFleet.Link;
+import dev.portolan.replication.view.GrantCause;
 
 import java.util.List;
 import java.util.Optional;

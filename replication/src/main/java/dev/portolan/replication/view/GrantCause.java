@@ -1,4 +1,4 @@
-package dev.portolan.replication.recovery;
+package dev.portolan.replication.view;
 
 import java.util.Locale;
 

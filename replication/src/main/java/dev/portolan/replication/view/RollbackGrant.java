@@ -1,4 +1,4 @@
-package dev.portolan.replication.recovery;
+package dev.portolan.replication.view;
 
 import com.google.common.base.Strings;
 
@@ -26,7 +26,7 @@ public final class RollbackGrant {
 
     private RollbackGrant() {}
 
-    static String reason(RestorePoint point) {
+    public static String reason(RestorePoint point) {
         return GrantCause.ROLLBACK.formatReason(
                 "to generation "
                         + point.generation()
@@ -40,7 +40,7 @@ public final class RollbackGrant {
      *
      * @param stopped the time of the latest of their final snapshots
      */
-    static String reason(RestorePoint point, Instant stopped) {
+    public static String reason(RestorePoint point, Instant stopped) {
         return reason(point) + "; all groups stopped by " + stopped;
     }
 
@@ -48,7 +48,7 @@ public final class RollbackGrant {
      * Returns the time that separates the snapshots before a Restore of several groups from those
      * after it.
      */
-    static Optional<Instant> stopTimeOf(String reason) {
+    public static Optional<Instant> stopTimeOf(String reason) {
         return Optional.of(REASON.matcher(reason))
                 .filter(Matcher::matches)
                 .map(matcher -> matcher.group(7))
