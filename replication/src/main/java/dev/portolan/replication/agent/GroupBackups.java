@@ -73,6 +73,9 @@ final class GroupBackups {
      */
     private volatile String listedFor = "";
 
+    private volatile Instant listedAt = Instant.EPOCH;
+    private volatile boolean uploadRefused;
+
     private Optional<BackupTask.Request> request = Optional.empty();
     private Instant requestedAt = Instant.EPOCH;
 
@@ -167,6 +170,7 @@ final class GroupBackups {
                     repository -> {
                         findLast(repository, wanted.epoch());
                         listedFor = listing;
+                        listedAt = environment.now();
                     });
             return false;
         }
@@ -186,6 +190,10 @@ final class GroupBackups {
             start(wanted, open, repository -> backUp(repository, wanted, rule, open));
         } else if (step == BackupStep.VERIFY) {
             start(wanted, open, repository -> answer(open, verify(repository)));
+        } else if (step == BackupStep.NONE
+                && BackupStep.needsCheck(
+                        report.get(), uploadRefused, listedAt, environment.now())) {
+            start(wanted, open, repository -> check(repository, rule));
         }
         return step == BackupStep.AWAIT_SNAPSHOT;
     }
@@ -283,18 +291,10 @@ final class GroupBackups {
             unfinished = release(unfinished);
             throw e;
         } catch (BucketException e) {
-            // A lower retention must make room. Some servers do not say that they are full.
-            BackupProblem.Reason reason = BucketException.problemOf(e).reason();
-            if (reason == BackupProblem.Reason.BucketFull
-                    || reason == BackupProblem.Reason.BackupFailed) {
-                try {
-                    prune(repository, rule);
-                } catch (IOException second) {
-                    e.addSuppressed(second);
-                }
-            }
-            throw e;
+            uploadRefused = !e.isOutage();
+            throw e.afterMakingRoom(() -> prune(repository, rule));
         }
+        uploadRefused = false;
         base = release(base);
         base = unfinished;
         unfinished = Optional.empty();
@@ -322,13 +322,28 @@ final class GroupBackups {
         }
     }
 
+    /** Notices that the last backup is gone, or that the bucket works again. */
+    private void check(BackupRepository repository, BackupRule rule) throws IOException {
+        if (lastBackup(repository).isEmpty()) {
+            var _ = verify(repository); // It reports the damage.
+        } else if (report.get().problem().isPresent()) {
+            prune(repository, rule);
+        }
+        listedAt = environment.now();
+    }
+
+    private Optional<BackupRepository.Entry> lastBackup(BackupRepository repository)
+            throws IOException {
+        Instant time = report.get().last().orElseThrow();
+        return repository.backups().stream()
+                .filter(entry -> entry.point().time().equals(time))
+                .findFirst();
+    }
+
     /** Reads the last backup back, and returns its damage. */
     private Optional<BackupProblem> verify(BackupRepository repository) throws IOException {
         Instant time = report.get().last().orElseThrow();
-        Optional<BackupRepository.Entry> backup =
-                repository.backups().stream()
-                        .filter(entry -> entry.point().time().equals(time))
-                        .findFirst();
+        Optional<BackupRepository.Entry> backup = lastBackup(repository);
         try {
             GenerationDownload.verify(
                     repository,

@@ -4,6 +4,7 @@ import dev.portolan.model.volume.BackupRule;
 import dev.portolan.model.volume.BackupStatus;
 import dev.portolan.model.volume.RecoveryOperation;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -14,6 +15,8 @@ public enum BackupStep {
     AWAIT_SNAPSHOT,
     BACK_UP,
     VERIFY;
+
+    private static final Duration CHECK_INTERVAL = Duration.ofMinutes(5);
 
     /**
      * Decides the step. Pure.
@@ -47,5 +50,20 @@ public enum BackupStep {
             return VERIFY;
         }
         return isDue ? BACK_UP : NONE;
+    }
+
+    /**
+     * Returns true if a primary without other work must look for its last backup.
+     *
+     * @param uploadRefused true if the server has refused the last upload. That stays reported,
+     *     because only an upload shows its end.
+     * @param listedAt the time at which the primary last looked
+     */
+    public static boolean needsCheck(
+            BackupStatus report, boolean uploadRefused, Instant listedAt, Instant now) {
+        return report.last().isPresent()
+                && (report.problem().isPresent()
+                        ? !uploadRefused
+                        : Duration.between(listedAt, now).abs().compareTo(CHECK_INTERVAL) >= 0);
     }
 }

@@ -4,11 +4,11 @@ import dev.portolan.model.volume.BackupProblem;
 import dev.portolan.replication.bucket.BackupIndex;
 import dev.portolan.replication.bucket.BackupRepository;
 import dev.portolan.replication.bucket.BucketException;
-import dev.portolan.replication.bucket.ParallelTransfers;
 import dev.portolan.replication.generation.DamagedGenerationException;
 import dev.portolan.replication.generation.GenerationManifest;
 import dev.portolan.replication.generation.GenerationStore;
 import dev.portolan.replication.generation.ManifestReader;
+import dev.portolan.replication.generation.ParallelTasks;
 import dev.portolan.replication.generation.StagedGeneration;
 import dev.portolan.replication.pages.PageDigest;
 
@@ -122,7 +122,7 @@ public final class GenerationDownload {
                         needed.get(slot.pack()).checksum += entry.pages().digest(page).first();
                     });
         }
-        try (var transfers = new ParallelTransfers()) {
+        try (var transfers = new ParallelTasks()) {
             for (int i = 0; i < needed.size(); i++) {
                 BackupIndex.Pack pack = index.packs().get(i);
                 Needed wanted = needed.get(i);

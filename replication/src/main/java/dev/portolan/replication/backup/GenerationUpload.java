@@ -6,12 +6,12 @@ import dev.portolan.model.volume.BackupStatus;
 import dev.portolan.replication.bucket.BackupIndex;
 import dev.portolan.replication.bucket.BackupRepository;
 import dev.portolan.replication.bucket.BucketException;
-import dev.portolan.replication.bucket.ParallelTransfers;
 import dev.portolan.replication.generation.DamagedGenerationException;
 import dev.portolan.replication.generation.GenerationManifest;
 import dev.portolan.replication.generation.GenerationStore;
 import dev.portolan.replication.generation.ManifestReader;
 import dev.portolan.replication.generation.PageDigests;
+import dev.portolan.replication.generation.ParallelTasks;
 import dev.portolan.replication.pages.PageDigest;
 import dev.portolan.replication.pages.PageReader;
 
@@ -75,7 +75,12 @@ public final class GenerationUpload {
 
     private void upload(GenerationManifest manifest) throws IOException {
         Optional<Base> base = Optional.empty();
-        for (BackupRepository.Entry newest : repository.backups().stream().limit(1).toList()) {
+        // A clock that ran ahead may have left backups with later times.
+        for (BackupRepository.Entry newest :
+                repository.backups().stream()
+                        .filter(entry -> !entry.point().time().isAfter(manifest.snapshotTime()))
+                        .limit(1)
+                        .toList()) {
             if (newest.point().equals(manifest.restorePoint())) {
                 return; // The answer to an earlier attempt was lost.
             }
@@ -83,7 +88,7 @@ public final class GenerationUpload {
             salt = base.map(found -> found.index().salt()).orElse(newest.item().name());
         }
         Path extents = repository.createScratchFile();
-        try (var transfers = new ParallelTransfers();
+        try (var transfers = new ParallelTasks();
                 var located = new PageExtents.Writer(extents)) {
             sendPages(store.manifestFile(manifest), base, located, transfers);
             transfers.awaitAll();
@@ -146,10 +151,7 @@ public final class GenerationUpload {
     }
 
     private void sendPages(
-            Path manifest,
-            Optional<Base> base,
-            PageExtents.Writer located,
-            ParallelTransfers transfers)
+            Path manifest, Optional<Base> base, PageExtents.Writer located, ParallelTasks transfers)
             throws IOException {
         List<BackupIndex.Pack> basePacks =
                 base.map(found -> found.index().packs()).orElse(List.of());
@@ -220,7 +222,7 @@ public final class GenerationUpload {
         return new PageExtents.Slot(fillingPosition, filling.size() - 1);
     }
 
-    private void sendPack(ParallelTransfers transfers) throws IOException {
+    private void sendPack(ParallelTasks transfers) throws IOException {
         List<Page> pages = List.copyOf(filling);
         filling.clear();
         ByteBuffer digests = ByteBuffer.allocate(pages.size() * PageDigest.BYTES);

@@ -17,6 +17,7 @@ import dev.portolan.model.volume.Retention;
 import dev.portolan.model.volume.VolumeBackup;
 import dev.portolan.replication.generation.DurableFileOps;
 import dev.portolan.replication.generation.ManifestReader;
+import dev.portolan.replication.generation.ParallelTasks;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -75,6 +76,10 @@ public final class BackupRepository implements AutoCloseable {
     /** The age from which an object without an index belongs to no upload in progress. */
     private static final Duration ORPHAN_AGE = Duration.ofHours(1);
 
+    /** The time by which the server may end a lock later than this clock does. */
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofHours(1);
+
+    private static final int MAX_PRUNED = 128;
     private static final String DAMAGED_SUFFIX = ".damaged";
 
     /**
@@ -298,7 +303,7 @@ public final class BackupRepository implements AutoCloseable {
         Set<String> locked = new HashSet<>(written);
         base.filter(earlier -> earlier.lockedUntil().equals(lockedUntil))
                 .ifPresent(earlier -> earlier.objects().forEach(locked::add));
-        try (var transfers = new ParallelTransfers()) {
+        try (var transfers = new ParallelTasks()) {
             for (String name : index.objects().toList()) {
                 ObjectStore.Item item = data().get(name);
                 if (item == null) {
@@ -322,46 +327,124 @@ public final class BackupRepository implements AutoCloseable {
      * @param newest stays in any case, even if a clock has put others after it
      */
     public void prune(Retention rules, Optional<Instant> newest) throws IOException {
+        List<Entry> backups = backups();
+        var all = new BitSet();
+        all.set(0, backups.size());
+        prune(backups, all, rules, newest);
+    }
+
+    /**
+     * Like {@link #prune}, for backups that share no objects, in a time that does not grow with
+     * what a lock keeps. Of many backups it reads only the oldest that may go and their neighbours,
+     * and leaves the objects that these do not name.
+     */
+    public void pruneUnshared(Retention rules, Optional<Instant> newest) throws IOException {
+        List<Entry> backups = backups();
+        if (backups.size() <= MAX_PRUNED) {
+            prune(rules, newest);
+            return;
+        }
+        List<Instant> times = backups.stream().map(entry -> entry.point().time()).toList();
+        BitSet selected = rules.select(times);
+        var candidates = new BitSet();
+        for (int i = times.size() - 1; i >= 0 && candidates.cardinality() < MAX_PRUNED; i--) {
+            Instant time = times.get(i);
+            candidates.set(
+                    i,
+                    !selected.get(i)
+                            && access.s3()
+                                    .objectLock()
+                                    .filter(lock -> lock.endFor(time).isAfter(now))
+                                    .isEmpty());
+        }
+        prune(backups, candidates, rules, newest);
+    }
+
+    /**
+     * @param candidates the positions of the backups that may go
+     */
+    private void prune(
+            List<Entry> backups, BitSet candidates, Retention rules, Optional<Instant> newest)
+            throws IOException {
         List<Entry> readable = new ArrayList<>();
         List<BackupRetention.Backup> facts = new ArrayList<>();
         // The position of each backup that names an object. This takes less memory than the
         // indexes.
         Map<String, BitSet> users = new HashMap<>();
-        List<Entry> backups = backups();
-        for (Entry entry : backups) {
-            intactIndex(entry)
-                    .ifPresent(index -> {
-                        index.objects()
-                                .forEach(name ->
-                                        users.computeIfAbsent(name, _ -> new BitSet())
-                                                .set(readable.size()));
-                        readable.add(entry);
-                        facts.add(
-                                new BackupRetention.Backup(
-                                        entry.point(),
-                                        index.epoch(),
-                                        index.size(),
-                                        index.lockedUntil()));
-                    });
-        }
-        BitSet kept = BackupRetention.select(facts, rules, now);
-        for (int i = kept.nextClearBit(0); i < readable.size(); i = kept.nextClearBit(i + 1)) {
-            Entry entry = readable.get(i);
-            if (newest.equals(Optional.of(entry.point().time())) || !delete(entry.item())) {
-                kept.set(i);
-            } else {
-                if (entry.damageMark().isPresent()) {
-                    var _ = delete(entry.damageMark().get());
-                }
-                LOG.info("event=backup-pruned bucket={} object={}", access, entry.item().key());
-            }
-        }
         Instant orphansBefore =
                 backups.stream()
-                        .filter(_ -> readable.size() == backups.size())
                         .map(entry -> entry.item().modified().minus(ORPHAN_AGE))
                         .max(Comparator.naturalOrder())
                         .orElse(Instant.MIN);
+        for (int i = 0; i < backups.size(); i++) {
+            Entry entry = backups.get(i);
+            Optional<Instant> forever = Optional.of(Instant.MAX);
+            if (candidates.get(Math.max(0, i - 1), i + 2).isEmpty()) {
+                readable.add(entry);
+                facts.add(new BackupRetention.Backup(entry.point(), 0, 0, forever));
+                orphansBefore = Instant.MIN;
+                continue;
+            }
+            BackupIndex index = intactIndex(entry).orElse(null);
+            if (index != null) {
+                index.objects()
+                        .forEach(name ->
+                                users.computeIfAbsent(name, _ -> new BitSet())
+                                        .set(readable.size()));
+                readable.add(entry);
+                facts.add(
+                        new BackupRetention.Backup(
+                                entry.point(),
+                                index.epoch(),
+                                index.size(),
+                                candidates.get(i) ? index.lockedUntil() : forever));
+            } else {
+                orphansBefore = Instant.MIN;
+            }
+        }
+        BitSet kept = BackupRetention.select(facts, rules, now);
+        Optional<Entry> refused = Optional.empty();
+        for (int i = kept.nextClearBit(0); i < readable.size(); i = kept.nextClearBit(i + 1)) {
+            Entry entry = readable.get(i);
+            if (newest.equals(Optional.of(entry.point().time()))) {
+                kept.set(i);
+            } else if (!deleteIndex(entry)) {
+                kept.set(i);
+                if (facts.get(i)
+                        .lockedUntil()
+                        .filter(now.minus(MAX_CLOCK_SKEW)::isBefore)
+                        .isEmpty()) {
+                    refused = Optional.of(entry);
+                }
+            }
+        }
+        deleteData(users, kept, orphansBefore);
+        if (refused.isPresent()) {
+            throw new BucketException(
+                    BackupProblem.Reason.AccessDenied,
+                    "cannot delete "
+                            + access
+                            + "/"
+                            + refused.get().item().key()
+                            + ", although its lock has ended; give the access key"
+                            + " s3:DeleteObjectVersion, or remove the bucket's own retention or"
+                            + " legal hold");
+        }
+    }
+
+    private boolean deleteIndex(Entry entry) throws IOException {
+        if (!delete(entry.item())) {
+            return false;
+        }
+        if (entry.damageMark().isPresent()) {
+            var _ = delete(entry.damageMark().get());
+        }
+        LOG.info("event=backup-pruned bucket={} object={}", access, entry.item().key());
+        return true;
+    }
+
+    private void deleteData(Map<String, BitSet> users, BitSet kept, Instant orphansBefore)
+            throws IOException {
         for (ObjectStore.Item item : data().values()) {
             BitSet positions = users.get(item.name());
             if (positions == null

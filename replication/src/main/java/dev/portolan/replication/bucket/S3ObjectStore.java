@@ -25,7 +25,9 @@ import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
+import software.amazon.awssdk.services.s3.model.ObjectLockRetention;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.PutObjectRetentionResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 import java.io.EOFException;
@@ -232,37 +234,42 @@ public final class S3ObjectStore implements ObjectStore {
 
     @Override
     public void extendLock(Item item, Instant lockedUntil) throws IOException {
-        String key = root + item.key();
         call(
                 "lock",
                 item.key(),
                 () -> {
                     // A server refuses to shorten a lock, and has none for an object from before
                     // the first.
-                    boolean lasts =
+                    ObjectLockRetention current =
                             unless(
                                             404,
                                             () ->
                                                     client.getObjectRetention(request ->
                                                                     request.bucket(s3.bucket())
-                                                                            .key(key)
+                                                                            .key(root + item.key())
                                                                             .versionId(
                                                                                     item.version()))
-                                                            .retention()
-                                                            .retainUntilDate())
-                                    .filter(end -> !end.isBefore(lockedUntil))
-                                    .isPresent();
-                    return lasts
-                            ? item
-                            : client.putObjectRetention(request ->
-                                    request.bucket(s3.bucket())
-                                            .key(key)
-                                            .versionId(item.version())
-                                            .retention(retention ->
-                                                    retention
-                                                            .mode(lockMode())
-                                                            .retainUntilDate(lockedUntil)));
+                                                            .retention())
+                                    .filter(retention -> retention.retainUntilDate() != null)
+                                    .orElse(null);
+                    if (current == null) {
+                        return lock(item, lockMode(), lockedUntil);
+                    }
+                    // It may also refuse to change the mode of a lock.
+                    return current.retainUntilDate().isBefore(lockedUntil)
+                            ? unless(403, () -> lock(item, lockMode(), lockedUntil))
+                                    .orElseGet(
+                                            () -> lock(item, current.modeAsString(), lockedUntil))
+                            : item;
                 });
+    }
+
+    private PutObjectRetentionResponse lock(Item item, String mode, Instant lockedUntil) {
+        return client.putObjectRetention(request ->
+                request.bucket(s3.bucket())
+                        .key(root + item.key())
+                        .versionId(item.version())
+                        .retention(retention -> retention.mode(mode).retainUntilDate(lockedUntil)));
     }
 
     private String lockMode() {

@@ -205,6 +205,7 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
         // The objects are read before the bucket, so that an older list cannot overwrite a newer
         // one.
         List<Listed> known = byLocation.get(location.name());
+        BackupLocation.Status status = location.status();
         try (ObjectStore bucket = new S3ObjectStore(access, IDLE_TIMEOUT)) {
             OwnerMarker.check(
                     bucket,
@@ -212,20 +213,7 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
                     Optional.of(control.federation()).filter(_ -> !location.spec().readOnly()),
                     scratch,
                     now());
-            List<Write> writes =
-                    changes(
-                            location.name(),
-                            known,
-                            bucket.list(BackupRepository.INDEXES + BackupRepository.folderOf("")));
-            BackupLocation.Status status =
-                    with(
-                            location.status().withAccepted(location.identity(access)),
-                            Condition.of(
-                                    BackupLocation.READY,
-                                    true,
-                                    "Accepted",
-                                    access + " responds, and accepts the key",
-                                    now()));
+            status = status.withAccepted(location.identity(access));
             Duration delay = RESYNC;
             if (location.spec().controlCluster().isEmpty()) {
                 status =
@@ -246,12 +234,27 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
                                 status);
                 delay = Comparators.min(RESYNC, Duration.between(now(), schedule.nextAfter(now())));
             }
+            // This comes last, so that a list which is too long stops no backup.
+            List<Write> writes =
+                    changes(
+                            location.name(),
+                            known,
+                            bucket.list(BackupRepository.INDEXES + BackupRepository.folderOf("")));
+            status =
+                    with(
+                            status,
+                            Condition.of(
+                                    BackupLocation.READY,
+                                    true,
+                                    "Accepted",
+                                    access + " responds, and accepts the key",
+                                    now()));
             return ReconcileResult.write(
                             Stream.concat(writes.stream(), statusWrite(stored, status).stream())
                                     .toList())
                     .againAfter(delay);
         } catch (IOException e) {
-            return notReady(stored, location.status(), BucketException.problemOf(e));
+            return notReady(stored, status, BucketException.problemOf(e));
         }
     }
 
@@ -277,19 +280,25 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
                             .filter(time -> !time.isAfter(now))
                             .findFirst();
             boolean isDue = schedule.isDue(last, now);
-            // Pruning also comes first after a failure, so that a lower retention makes room in a
-            // full bucket.
-            if (status.conditions().stream().anyMatch(condition -> !condition.isTrue())) {
-                repository.prune(schedule.retention(), last);
-            }
             if (isDue) {
-                ControlArchives.upload(repository, control.archives(), now);
+                try {
+                    ControlArchives.upload(repository, control.archives(), now);
+                } catch (BucketException e) {
+                    Optional<Instant> newest = last;
+                    throw e.afterMakingRoom(
+                            () -> repository.pruneUnshared(schedule.retention(), newest));
+                }
                 last = Optional.of(now);
                 LOG.info(
                         "event=control-backup-written bucket={} bytes={}",
                         access,
                         repository.transferredBytes());
-                repository.prune(schedule.retention(), last);
+            }
+            if (isDue
+                    || Condition.find(status.conditions(), CONTROL_BACKED_UP)
+                            .filter(Condition::isTrue)
+                            .isEmpty()) {
+                repository.pruneUnshared(schedule.retention(), last);
             }
             return with(
                     status.withLastControlBackup(last),

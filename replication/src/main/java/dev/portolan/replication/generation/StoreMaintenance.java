@@ -11,6 +11,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,22 @@ import java.util.Optional;
  */
 final class StoreMaintenance {
     private static final Logger LOG = LoggerFactory.getLogger(StoreMaintenance.class);
+
+    /** The pages that one thread hashes at a time, which hold up to 16 MiB. */
+    static final int VERIFY_BATCH_PAGES = 1024;
+
+    private record FilePage(EntryPath path, long number, PageDigest digest, int length) {
+        static FilePage of(ManifestReader entry, int index) {
+            PageDigests file = entry.pages();
+            return new FilePage(
+                    entry.path(), file.pageNumber(index), file.digest(index), file.length(index));
+        }
+
+        DamagedGenerationException damaged() {
+            return new DamagedGenerationException(
+                    "page " + number + " of " + path + " is missing or does not match its digest");
+        }
+    }
 
     private final GenerationCatalog catalog;
     private final PageStore pages;
@@ -64,38 +81,42 @@ final class StoreMaintenance {
     /** Checks a generation's manifest, and every page against its digest. */
     void verify(GenerationManifest manifest) throws IOException {
         verifyManifest(manifest);
+        List<FilePage> batch = new ArrayList<>();
+        try (var tasks = new ParallelTasks()) {
+            ManifestReader.forEachNewPage(
+                    catalog.file(manifest.id()),
+                    Optional.empty(),
+                    (entry, index, _) -> {
+                        batch.add(FilePage.of(entry, index));
+                        if (batch.size() == VERIFY_BATCH_PAGES) {
+                            List<FilePage> full = List.copyOf(batch);
+                            batch.clear();
+                            tasks.start(() -> verify(full));
+                        }
+                    });
+            verify(batch);
+            tasks.awaitAll();
+        }
+    }
+
+    private void verify(List<FilePage> batch) throws IOException {
         try (PageReader reader = pages.reader()) {
-            checkPages(catalog.file(manifest.id()), Optional.empty(), reader::verify);
+            for (FilePage page : batch) {
+                if (!reader.verify(page.digest(), page.length())) {
+                    throw page.damaged();
+                }
+            }
         }
     }
 
     /** Checks that the store has every page of a manifest, without reading them. */
     void checkComplete(Path manifestFile) throws IOException {
-        checkPages(manifestFile, Optional.empty(), (digest, _) -> pages.contains(digest));
-    }
-
-    @FunctionalInterface
-    private interface PageCheck {
-        boolean isIntact(PageDigest digest, int length) throws IOException;
-    }
-
-    /**
-     * @param base a manifest that has passed the same check
-     */
-    private static void checkPages(Path manifestFile, Optional<Path> base, PageCheck check)
-            throws IOException {
         ManifestReader.forEachNewPage(
                 manifestFile,
-                base,
+                Optional.empty(),
                 (entry, index, _) -> {
-                    PageDigests file = entry.pages();
-                    if (!check.isIntact(file.digest(index), file.length(index))) {
-                        throw new DamagedGenerationException(
-                                "page "
-                                        + file.pageNumber(index)
-                                        + " of "
-                                        + entry.path()
-                                        + " is missing or does not match its digest");
+                    if (!pages.contains(entry.pages().digest(index))) {
+                        throw FilePage.of(entry, index).damaged();
                     }
                 });
     }

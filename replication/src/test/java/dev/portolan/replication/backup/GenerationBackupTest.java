@@ -39,6 +39,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -264,6 +265,75 @@ class GenerationBackupTest {
         bucket.now = bucket.now.plus(Duration.ofDays(7));
         prune(1);
         assertThat(bucket.list("index/")).hasSize(1);
+    }
+
+    @Test
+    void aBackupFromTheFutureIsNoBaseForTheReplacementOfADamagedOne() throws IOException {
+        Instant present = bucket.now;
+        bucket.now = present.plus(Duration.ofDays(1));
+        backUp();
+        objectsOfNewest().stream().limit(1).forEach(pack -> bucket.objects.get(pack)[50] ^= 1);
+        bucket.now = present;
+        backUp();
+        try (BackupRepository repository = repository()) {
+            repository.markDamaged(repository.backups().getLast());
+        }
+
+        backUp();
+
+        assertRestores(1, content());
+    }
+
+    @Test
+    void aDeletionThatIsRefusedAfterTheLockIsReportedAndStopsNoOther() throws IOException {
+        lock = Optional.of(new S3Bucket.ObjectLock(S3Bucket.LockMode.Compliance, "4h"));
+        for (int hour = 0; hour < 3; hour++) {
+            backUp();
+        }
+        String held = bucket.list("index/").get(1).key();
+        bucket.locks.put(held, Instant.MAX);
+        prune(1);
+
+        bucket.now = bucket.now.plus(Duration.ofDays(1));
+
+        assertThatThrownBy(() -> prune(1))
+                .hasMessageContaining(held + ", although its lock has ended");
+        assertThat(bucket.list("index/")).hasSize(2);
+        assertRestores(1, content());
+    }
+
+    @Test
+    void pruningControlArchivesReadsFewIndexesHoweverManyALockKeeps() throws IOException {
+        lock = Optional.of(new S3Bucket.ObjectLock(S3Bucket.LockMode.Compliance, "160h"));
+        for (int hour = 0; hour < 210; hour++) {
+            storeArchive(hour < 2 ? 100 : 1);
+        }
+        // A copy of the bucket has the indexes long after their data.
+        for (ObjectStore.Item index : bucket.list("index/")) {
+            bucket.put(
+                    index.key(),
+                    Files.write(directory.resolve("copy"), bucket.objects.remove(index.key())),
+                    Optional.empty());
+        }
+
+        try (BackupRepository repository = repository()) {
+            repository.pruneUnshared(new Retention(1, 0, 0, 0, "1000h"), Optional.empty());
+
+            assertThat(bucket.reads).hasValueLessThanOrEqualTo(51);
+            assertThat(bucket.list("index/"))
+                    .hasSizeBetween(162, 202)
+                    .hasSameSizeAs(bucket.list("data/"));
+            assertThat(ControlArchives.download(repository, repository.backups().getLast()))
+                    .as("the last archive before a loss of state")
+                    .hasSize(100);
+        }
+    }
+
+    private void storeArchive(int bytes) throws IOException {
+        bucket.now = bucket.now.plusSeconds(3600);
+        try (BackupRepository repository = repository()) {
+            ControlArchives.upload(repository, out -> out.write(new byte[bytes]), bucket.now);
+        }
     }
 
     @Test

@@ -82,6 +82,23 @@ class S3ObjectStoreIT {
                 store.extendLock(items.getFirst(), soon.plusSeconds(3600));
                 store.extendLock(items.getFirst(), soon);
                 store.extendLock(items.getLast(), soon.plusSeconds(3600));
+                var weaker =
+                        new S3Bucket(
+                                access.s3().endpoint(),
+                                "",
+                                "locked",
+                                "prod/eu",
+                                "",
+                                Optional.of(
+                                        new S3Bucket.ObjectLock(
+                                                S3Bucket.LockMode.Governance, "1h")));
+                try (var changed =
+                        new S3ObjectStore(
+                                new BucketAccess(
+                                        weaker, SeaweedFs.USER, SeaweedFs.PASSWORD, SeaweedFs.KEY),
+                                TIMEOUT)) {
+                    changed.extendLock(items.getFirst(), soon.plusSeconds(7200));
+                }
                 server.client()
                         .putObject(
                                 request -> request.bucket("locked").key("prod/eu/data/long"),

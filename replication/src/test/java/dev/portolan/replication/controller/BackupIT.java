@@ -11,6 +11,8 @@ import dev.portolan.model.volume.BackupCredentials;
 import dev.portolan.model.volume.BackupLocation;
 import dev.portolan.model.volume.BucketAccess;
 import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.model.volume.S3Bucket;
+import dev.portolan.replication.fake.BreakingProxy;
 import dev.portolan.replication.fake.ReplicationTestbed;
 import dev.portolan.replication.fake.SeaweedFs;
 import dev.portolan.replication.generation.DurableFileOps;
@@ -31,6 +33,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -138,6 +141,26 @@ class BackupIT {
     }
 
     @Test
+    void aFederationOfOneMemberIsProtectedByItsBucket(@TempDir Path root) throws Exception {
+        federation.close();
+        federation = new ReplicationTestbed(root, "fra");
+        Files.writeString(journal("fra"), "good");
+        federation.protect("fra", "fra");
+        federation.putLocation(server.createBucket("alone", Optional.empty()), "first");
+        federation.editPolicy(spec -> {
+            spec.put("replicas", 0).withObject("/autoFailover").put("enabled", false);
+            spec.putObject("backup").put("location", "first").put("interval", "3650d");
+        });
+        awaitStatus(federation, status -> status.phase().equals("Protected"));
+        awaitListed(1);
+        Files.writeString(journal("fra"), "bad");
+
+        assertThat(run("'type': 'Restore', " + LATEST).reason()).isEqualTo("Completed");
+
+        assertThat(journal("fra")).hasContent("good");
+    }
+
+    @Test
     void anotherClusterUnderThePrimarysNameStartsNothing() throws Exception {
         awaitListed(1);
         federation.stopLeader();
@@ -224,6 +247,7 @@ class BackupIT {
         assertThat(run("'type': 'Backup'").message()).contains("the server answers 500");
 
         awaitBackedUp("BackupFailed");
+        awaitNextCopy();
         assertThat(objects("index")).hasSize(1);
         assertThat(run("'type': 'Restore', " + LATEST).reason()).isEqualTo("Completed");
         assertThat(journal("fra")).hasContent("better");
@@ -246,16 +270,7 @@ class BackupIT {
         }
         try {
             awaitBackedUp(reason);
-            Instant gone = federation.now();
-            awaitStatus(
-                    federation,
-                    status ->
-                            status.phase().equals("Protected")
-                                    && status.replicas()
-                                            .getFirst()
-                                            .cutTime()
-                                            .orElseThrow()
-                                            .isAfter(gone));
+            awaitNextCopy();
         } finally {
             server.kill();
             server.start();
@@ -272,6 +287,7 @@ class BackupIT {
                 new BucketAccess(access.s3(), SeaweedFs.USER, SeaweedFs.PASSWORD, "x".repeat(32)),
                 "first");
         awaitBackedUp("WrongKey");
+        awaitNextCopy();
         await().until(() -> federation.member("fra").secrets().isEmpty());
         federation.putLocation(access, "first");
         awaitBackedUp("Stored");
@@ -308,6 +324,40 @@ class BackupIT {
                     .hasContent("good");
         }
         awaitListed(1);
+    }
+
+    @Test
+    void theControlClusterIsBackedUpEvenIfTheVolumesBackupsCannotBeListed() throws Exception {
+        S3Bucket s3 = server.createBucket("unlisted", Optional.empty()).s3();
+        try (var proxy =
+                new BreakingProxy(URI.create(s3.endpoint()).getPort(), "index%2Fvolumes%2F[ &]")) {
+            var proxied =
+                    new S3Bucket(
+                            "http://127.0.0.1:" + proxy.port(),
+                            "",
+                            s3.bucket(),
+                            s3.prefix(),
+                            "",
+                            Optional.empty());
+
+            federation.putLocation(
+                    new BucketAccess(proxied, SeaweedFs.USER, SeaweedFs.PASSWORD, SeaweedFs.KEY),
+                    "second");
+
+            await().atMost(Duration.ofSeconds(30))
+                    .untilAsserted(() -> {
+                        assertThat(federation.events())
+                                .anyMatch(event ->
+                                        event.startsWith("BucketUnreachable: cannot list"));
+                        assertThat(
+                                        server.client()
+                                                .listObjectsV2(request ->
+                                                        request.bucket(s3.bucket())
+                                                                .prefix("prod/eu/index/control/"))
+                                                .contents())
+                                .isNotEmpty();
+                    });
+        }
     }
 
     @Test
@@ -354,6 +404,19 @@ class BackupIT {
                         Condition.find(status.conditions(), "BackedUp")
                                 .filter(found -> found.reason().equals(reason))
                                 .isPresent());
+    }
+
+    private void awaitNextCopy() {
+        Instant start = federation.now();
+        awaitStatus(
+                federation,
+                status ->
+                        status.phase().equals("Protected")
+                                && status.replicas()
+                                        .getFirst()
+                                        .cutTime()
+                                        .orElseThrow()
+                                        .isAfter(start));
     }
 
     private void awaitListed(int backups) {

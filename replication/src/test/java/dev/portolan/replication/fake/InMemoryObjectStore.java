@@ -28,6 +28,7 @@ public final class InMemoryObjectStore implements ObjectStore {
     /** The number of further writes before the bucket is full. */
     public final AtomicInteger room = new AtomicInteger(Integer.MAX_VALUE);
 
+    public final AtomicInteger reads = new AtomicInteger();
     public volatile Instant now = Instant.parse("2026-03-01T00:00:00Z");
     private final Map<String, Instant> modified = new ConcurrentHashMap<>();
 
@@ -46,6 +47,7 @@ public final class InMemoryObjectStore implements ObjectStore {
 
     @Override
     public void get(Item item, Path file) throws IOException {
+        reads.incrementAndGet();
         Files.write(file, Objects.requireNonNull(objects.get(item.key())));
     }
 

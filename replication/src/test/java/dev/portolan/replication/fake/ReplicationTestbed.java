@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
+import com.google.common.reflect.Reflection;
 
 import dev.portolan.controller.Controller;
 import dev.portolan.controller.ControllerRuntime;
@@ -46,6 +47,7 @@ import dev.portolan.replication.agent.AgentClock;
 import dev.portolan.replication.agent.AgentNode;
 import dev.portolan.replication.agent.AgentPorts;
 import dev.portolan.replication.agent.PauseBarrier;
+import dev.portolan.replication.agent.PodFence;
 import dev.portolan.replication.agent.VolumeAgent;
 import dev.portolan.replication.agent.VolumeAgentOptions;
 import dev.portolan.replication.controller.BackupLocationController;
@@ -90,6 +92,7 @@ public final class ReplicationTestbed implements AutoCloseable {
             new ResourceKey(ResourceType.PLACEMENT_POLICIES, SHOP, "all");
 
     private volatile Duration skipped = Duration.ZERO;
+    private volatile Optional<String> deviceFailure = Optional.empty();
     private volatile Runnable beforeArchive = () -> {};
     private final InstantSource clock = () -> Instant.now().plus(skipped);
     private final PeerAuthority authority = PeerAuthority.create(clock.instant());
@@ -138,7 +141,8 @@ public final class ReplicationTestbed implements AutoCloseable {
                         new AgentPorts(
                                 member,
                                 member,
-                                AgentNode.WHOLE_MEMBER,
+                                new AgentNode(
+                                        "", "", podFence(), Optional.empty(), Optional.empty()),
                                 network(name),
                                 new AgentClock(System::nanoTime, clock),
                                 PauseBarrier.NEVER_PAUSED),
@@ -149,6 +153,20 @@ public final class ReplicationTestbed implements AutoCloseable {
                                 Duration.ofSeconds(5),
                                 Duration.ofSeconds(3),
                                 authority.issue(cluster, Instant.now()).tls())));
+    }
+
+    private PodFence podFence() {
+        return Reflection.newProxy(
+                PodFence.class,
+                (_, method, arguments) ->
+                        method.getName().equals("deviceFailure")
+                                ? deviceFailure
+                                : method.invoke(PodFence.COOPERATIVE, arguments));
+    }
+
+    /** Breaks or repairs the hardware watchdog of every member. */
+    public void setDeviceFailure(Optional<String> failure) {
+        deviceFailure = failure;
     }
 
     private LoopbackAgentNetwork network(String name) {

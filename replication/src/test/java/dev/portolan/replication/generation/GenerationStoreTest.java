@@ -14,6 +14,7 @@ import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.Retention;
+import dev.portolan.replication.pages.PageDigest;
 import dev.portolan.replication.pages.StoreBudget;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -66,6 +67,19 @@ class GenerationStoreTest {
         assertThat(fixture.store.all()).containsExactly(first);
         fixture.restoreFrom(fixture.store);
         assertThat(fixture.restored.resolve("db")).hasBinaryContent(randomBytes(MIB, 1));
+    }
+
+    @Test
+    void findsDamageInABatchThatAnotherThreadChecks() throws IOException {
+        int batchBytes = StoreMaintenance.VERIFY_BATCH_PAGES * PageDigest.PAGE_BYTES;
+        Files.write(fixture.volume.resolve("db"), randomBytes(2 * batchBytes + MIB, 1));
+        GenerationManifest manifest = fixture.snapshot();
+        fixture.store.verify(manifest);
+
+        flipByte(packs(fixture.root).getFirst(), 70_000);
+
+        assertThatThrownBy(() -> fixture.store.verify(manifest))
+                .hasMessageContaining("page 4 of data/db is missing or does not match its digest");
     }
 
     @Test

@@ -11,6 +11,7 @@ import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.Retention;
+import dev.portolan.model.volume.SharedStorage;
 import dev.portolan.model.volume.SnapshotMethod;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
@@ -47,6 +48,24 @@ class ReplicationPlannerTest {
                         clusterWithStorage("muc").inRegion("aws", "eu-central"));
         assertThat(selection.replicas()).containsExactly(new ClusterName("lon"));
         assertThat(selection.shortfall()).isEmpty();
+    }
+
+    @Test
+    void selectsTheMemberThatSharesTheStorageEvenInTheSameRegion() {
+        var storage =
+                new SharedStorage(
+                        List.of(new ClusterName("fra"), new ClusterName("muc")),
+                        Optional.empty(),
+                        Optional.empty());
+        ReplicationPlanner.Selection selection =
+                select(
+                        spec(1, "region").withSharedStorage(Optional.of(storage)),
+                        List.of(),
+                        "",
+                        fra().withLatency(1, "lon").withLatency(30, "muc"),
+                        clusterWithStorage("lon"),
+                        clusterWithStorage("muc").inRegion("aws", "eu-central"));
+        assertThat(selection.replicas()).containsExactly(new ClusterName("muc"));
     }
 
     @Test

@@ -1,4 +1,4 @@
-package dev.portolan.replication.bucket;
+package dev.portolan.replication.generation;
 
 import com.google.common.base.Throwables;
 
@@ -13,34 +13,34 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Runs a few transfers at once, on platform threads because they keep a core busy. One thread uses
- * an instance.
+ * Runs a few tasks at once, on platform threads because they keep a core busy. One thread uses an
+ * instance.
  */
-public final class ParallelTransfers implements AutoCloseable {
+public final class ParallelTasks implements AutoCloseable {
     private static final int THREADS = 4;
 
-    /** A transfer of one object. */
+    /** A short piece of work, such as the transfer of one object. */
     @FunctionalInterface
-    public interface Transfer {
+    public interface Task {
         void run() throws IOException;
     }
 
     private final ExecutorService threads =
             Executors.newFixedThreadPool(
-                    THREADS, Thread.ofPlatform().daemon().name("bucket-transfer").factory());
+                    THREADS, Thread.ofPlatform().daemon().name("volume-task").factory());
     private final Deque<Future<?>> running = new ArrayDeque<>();
 
-    /** Starts a transfer once there is room, or throws the failure of an earlier one. */
-    public void start(Transfer transfer) throws IOException {
+    /** Starts a task once there is room, or throws the failure of an earlier one. */
+    public void start(Task task) throws IOException {
         awaitAtMost(2 * THREADS);
         running.add(
                 threads.submit(() -> {
-                    transfer.run();
+                    task.run();
                     return null;
                 }));
     }
 
-    /** Waits for all transfers, or throws the failure of one. */
+    /** Waits for all tasks, or throws the failure of one. */
     public void awaitAll() throws IOException {
         awaitAtMost(0);
     }
@@ -57,17 +57,17 @@ public final class ParallelTransfers implements AutoCloseable {
             throw new IllegalStateException(cause);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the transfer was interrupted");
+            throw new InterruptedIOException("the work was interrupted");
         }
     }
 
     /**
-     * Drops the transfers that have not begun, and waits for the others. An interrupt could close a
+     * Drops the tasks that have not begun, and waits for the others. An interrupt could close a
      * store's files.
      */
     @Override
     public void close() {
-        running.forEach(transfer -> transfer.cancel(false));
+        running.forEach(task -> task.cancel(false));
         threads.close();
     }
 }
