@@ -32,14 +32,14 @@ public final class ClientException extends RuntimeException {
     }
 
     public ClientException(Reason reason, String message, Throwable cause) {
-        super(
-                message
-                        + " ("
-                        + Objects.requireNonNullElse(
-                                cause.getMessage(), cause.getClass().getSimpleName())
-                        + ")",
-                cause);
+        super(withDetail(message, cause), cause);
         this.reason = reason;
+    }
+
+    private static String withDetail(String message, Throwable cause) {
+        String detail =
+                Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName());
+        return message.startsWith(detail) ? message : message + " (" + detail + ")";
     }
 
     public Reason reason() {
