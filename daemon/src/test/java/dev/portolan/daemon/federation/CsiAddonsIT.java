@@ -41,15 +41,19 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Tests the csi-addons engine with a real control node, two real API servers and real volume
- * agents. One story runs over simulated storage, and over two real Ceph clusters. In both, {@link
- * FakeMirroredStorage} plays the csi-addons controllers; no CSI driver takes part.
+ * Tests mirrored and shared CSI volumes with a real control node, two real API servers and real
+ * volume agents. The story of mirroring runs over simulated storage, and over two real Ceph
+ * clusters. {@link FakeMirroredStorage} plays the csi-addons controllers; no CSI driver takes part.
  */
 @Tag("long")
 class CsiAddonsIT {
     private static final int NETWORK_OCTET = 57;
     private static final String EAST_ADDRESS = "192.0.2.1";
     private static final String WEST_ADDRESS = "192.0.2.2";
+
+    private static final String MIRRORING =
+            "csiAddons: {members: [east, west], volumeReplicationClass: every-second,"
+                    + " networkFenceClass: blocklist}";
 
     private static final String APPLICATION =
             """
@@ -106,7 +110,7 @@ class CsiAddonsIT {
     @Timeout(300)
     void drivesSimulatedStorage(@TempDir Path home) throws Exception {
         pace = Pace.SIMULATED;
-        movesAndFailsOver(SimulatedImage.pair(), home);
+        run(SimulatedImage.pair(), home, this::mirrorsAndFailsOver);
     }
 
     @Test
@@ -116,11 +120,52 @@ class CsiAddonsIT {
         try (var east = new CephSite(home.resolve("ceph-east"), EAST_ADDRESS);
                 var west = new CephSite(home.resolve("ceph-west"), WEST_ADDRESS)) {
             CephSite.startPeers(east, west);
-            movesAndFailsOver(List.of(new RbdImage(east, west), new RbdImage(west, east)), home);
+            run(
+                    List.of(new RbdImage(east, west), new RbdImage(west, east)),
+                    home,
+                    this::mirrorsAndFailsOver);
         }
     }
 
-    private void movesAndFailsOver(List<MirroredImage> images, Path home) throws Exception {
+    @Test
+    @Timeout(300)
+    void handsOverSharedBlockStorageOnlyBehindAFence(@TempDir Path home) throws Exception {
+        pace = Pace.SIMULATED;
+        MirroredImage image = new SimulatedImage();
+        run(
+                List.of(image, image),
+                home,
+                (east, west) -> {
+                    east.member.installCsiAddons();
+                    west.member.installCsiAddons();
+                    applyPolicy("sharedStorage: {members: [east, west]}");
+                    federation.apply(SHOP, APPLICATION);
+                    awaitReason("may be block storage");
+                    applyPolicy(
+                            "sharedStorage: {members: [east, west], networkFenceClass: blocklist}");
+                    awaitProtectedOn(east);
+
+                    relocatesWithoutLoss(east, west);
+                    bindsTheVolumeWithoutAFence(west);
+                    relocatesWithoutLoss(west, east);
+
+                    storage.fencingWorks = false;
+                    east.isDown = true;
+                    failOverBehindAFence(east, west);
+                    assertThat(status().lastRecovery().orElseThrow().lostAfter()).isEmpty();
+
+                    east.isDown = false;
+                    east.member.startAgent();
+                    awaitProtectedOn(west);
+                    eventually(() -> assertThat(east.isFenced).isFalse());
+                });
+    }
+
+    private interface Story {
+        void run(Site east, Site west) throws IOException;
+    }
+
+    private void run(List<MirroredImage> images, Path home, Story story) throws Exception {
         PeerAuthority authority = PeerAuthority.create(Instant.now());
         try (var east = new MirroredMember("east", EAST_ADDRESS + "/32", home, authority);
                 var west = new MirroredMember("west", WEST_ADDRESS + "/32", home, authority);
@@ -129,20 +174,24 @@ class CsiAddonsIT {
             join(east, west);
             try (var fake = new FakeMirroredStorage(east, west, images, pace.tick())) {
                 storage = fake;
-                protectsOnceBothMembersHaveCsiAddons(east, west);
-                reportsTheAgeOfTheCopyAndKeepsItsEngine();
-                refuses("Drill", "target: west");
-                refuses("Restore", "acceptDataLoss: true, restore: {generation: 1}");
-                relocatesWithoutLoss(fake.first, fake.second);
-                bindsTheVolumeWithoutAFence(fake.second);
-                // At once: Ceph resumes copying only up to 30 seconds after a promotion.
-                relocatesWithoutLoss(fake.second, fake.first);
-                resumesAfterACancelledMove(fake.first, fake.second);
-                failsOverOnceTheFenceHolds(fake.first, fake.second);
-                resyncsTheOldPrimaryOnlyAfterADiscard(fake.first, fake.second);
+                story.run(fake.first, fake.second);
             }
             assertThat(storage.violations).isEmpty();
         }
+    }
+
+    private void mirrorsAndFailsOver(Site east, Site west) throws IOException {
+        protectsOnceBothMembersHaveCsiAddons(east.member, west.member);
+        reportsTheAgeOfTheCopyAndKeepsItsEngine();
+        refuses("Drill", "target: west");
+        refuses("Restore", "acceptDataLoss: true, restore: {generation: 1}");
+        relocatesWithoutLoss(east, west);
+        bindsTheVolumeWithoutAFence(west);
+        // At once: Ceph resumes copying only up to 30 seconds after a promotion.
+        relocatesWithoutLoss(west, east);
+        resumesAfterACancelledMove(east, west);
+        failsOverOnceTheFenceHolds(east, west);
+        resyncsTheOldPrimaryOnlyAfterADiscard(east, west);
     }
 
     private TestFederation startFederation() throws Exception {
@@ -188,7 +237,7 @@ class CsiAddonsIT {
 
     private void protectsOnceBothMembersHaveCsiAddons(MirroredMember... members)
             throws IOException {
-        applyPolicy();
+        applyPolicy(MIRRORING);
         federation.apply(SHOP, APPLICATION);
         for (MirroredMember member : members) {
             awaitReason(member.name + " has no VolumeReplicationClass every-second");
@@ -199,7 +248,7 @@ class CsiAddonsIT {
                 .isEqualTo("Retain");
     }
 
-    private void applyPolicy() {
+    private void applyPolicy(String engine) {
         federation.apply(
                 Namespace.NONE,
                 """
@@ -211,9 +260,9 @@ class CsiAddonsIT {
                 spec:
                   rpo: %dms
                   fencing: {leaseTtl: 3s}
-                  csiAddons: {members: [east, west], volumeReplicationClass: every-second, networkFenceClass: blocklist}
+                  %s
                 """
-                        .formatted(pace.rpo().toMillis()));
+                        .formatted(pace.rpo().toMillis(), engine));
     }
 
     private void reportsTheAgeOfTheCopyAndKeepsItsEngine() {
@@ -232,7 +281,7 @@ class CsiAddonsIT {
                     .contains("EngineChanged");
         });
         storage.mirrors = true;
-        applyPolicy();
+        applyPolicy(MIRRORING);
     }
 
     private void refuses(String type, String fields) {
@@ -290,12 +339,7 @@ class CsiAddonsIT {
         from.isDown = true;
         int written = from.writes.size();
         eventually(() -> assertThat(from.writes).hasSizeGreaterThan(written + 1));
-        from.member.stopAgent();
-        request("Failover", "acceptDataLoss: true, target: " + to.member.name);
-
-        awaitReason("waiting for NetworkFence portolan-east-blocklist: no monitor responds");
-        storage.fencingWorks = true;
-        eventually(() -> assertThat(status().primary()).contains(new ClusterName(to.member.name)));
+        failOverBehindAFence(from, to);
 
         Instant lostAfter = status().lastRecovery().orElseThrow().lostAfter().orElseThrow();
         assertThat(from.writes.stream().filter(write -> !to.writes.contains(write)))
@@ -303,6 +347,15 @@ class CsiAddonsIT {
                 .allSatisfy(lost ->
                         assertThat(Instant.parse(lost.substring(lost.indexOf(' ') + 1)))
                                 .isAfter(lostAfter));
+    }
+
+    private void failOverBehindAFence(Site from, Site to) {
+        from.member.stopAgent();
+        request("Failover", "acceptDataLoss: true, target: " + to.member.name);
+
+        awaitReason("waiting for NetworkFence portolan-east-blocklist: no monitor responds");
+        storage.fencingWorks = true;
+        eventually(() -> assertThat(status().primary()).contains(new ClusterName(to.member.name)));
     }
 
     private void resyncsTheOldPrimaryOnlyAfterADiscard(Site old, Site primary) {

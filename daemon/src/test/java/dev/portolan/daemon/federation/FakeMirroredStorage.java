@@ -95,13 +95,20 @@ final class FakeMirroredStorage implements AutoCloseable {
     volatile boolean mayResync;
 
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
+    private final boolean isShared;
     private boolean isProvisioned;
 
-    /** Starts the double, which pauses for {@code tick} between its rounds. */
+    /**
+     * Starts the double, which pauses for {@code tick} between its rounds. If both images are the
+     * same, the sites share their storage.
+     */
     FakeMirroredStorage(
             MirroredMember one, MirroredMember other, List<MirroredImage> images, Duration tick) {
         first = new Site(one, images.getFirst());
         second = new Site(other, images.getLast());
+        isShared = first.image.equals(second.image);
+        first.isPrimary = isShared;
+        second.isPrimary = isShared;
         var _ =
                 thread.scheduleWithFixedDelay(
                         this::tick, 0, tick.toMillis(), TimeUnit.MILLISECONDS);
@@ -136,7 +143,8 @@ final class FakeMirroredStorage implements AutoCloseable {
             site.podSeen = Instant.now();
         } else {
             bind(member);
-            runPod(site);
+            runPod(site, peer);
+            releaseClaim(site);
         }
         if (!site.isDown && member.hasCsiAddons) {
             member.find(VolumeReplication, SHOP, CLAIM)
@@ -164,7 +172,7 @@ final class FakeMirroredStorage implements AutoCloseable {
                                 Map.of("phase", "Bound")));
     }
 
-    private void runPod(Site site) {
+    private void runPod(Site site, Site peer) {
         MirroredMember member = site.member;
         member.hasPod =
                 member.find("/apis/apps/v1/namespaces/shop/statefulsets/db")
@@ -178,6 +186,9 @@ final class FakeMirroredStorage implements AutoCloseable {
                 provision(site);
             }
             require(site.isPrimary, member.name + " mounts a secondary volume");
+            require(
+                    !isShared || !peer.isAttached || peer.isFenced,
+                    member.name + " mounts a volume that the peer can still write to");
             member.apply(
                     """
                     apiVersion: storage.k8s.io/v1
@@ -191,6 +202,19 @@ final class FakeMirroredStorage implements AutoCloseable {
             member.send("DELETE", path(VolumeAttachment, Namespace.NONE, "one"), "{}");
             site.isAttached = false;
         }
+    }
+
+    /** Ends the protection of a deleted claim that no pod uses. */
+    private static void releaseClaim(Site site) {
+        site.member
+                .find(PersistentVolumeClaim, SHOP, CLAIM)
+                .filter(claim ->
+                        !site.isAttached && !claim.text("metadata", "deletionTimestamp").isEmpty())
+                .ifPresent(_ ->
+                        site.member.send(
+                                "PATCH",
+                                path(PersistentVolumeClaim, SHOP, CLAIM),
+                                "{\"metadata\": {\"finalizers\": null}}"));
     }
 
     private void provision(Site site) {
@@ -208,6 +232,7 @@ final class FakeMirroredStorage implements AutoCloseable {
     }
 
     private void replicate(Site site, Site peer, Document request) {
+        require(!isShared, "shared storage is asked to mirror a volume");
         long generation = request.at("metadata", "generation").asLong();
         if (generation != site.requestGeneration) {
             site.requestGeneration = generation;
