@@ -33,7 +33,7 @@ class ClusterDnsIT {
     private static final String SERVICES = NAMESPACE + ".svc.cluster.local";
     private static final String DEPLOYMENT = "deployment/coredns";
     private static final String KUBEADM = "/opt/real-cluster/k8s/bin/kubeadm";
-    private static final Path BUILD_IMAGE = LabFederation.ROOT.resolve("deploy/build-image");
+
     private static final Path PATCH = LabFederation.ROOT.resolve("deploy/cluster-dns/patch.yaml");
     private static final Path NAMES =
             Path.of("src/test/resources/dev/portolan/chaos/e2e/cluster-dns.yaml");
@@ -52,7 +52,7 @@ class ClusterDnsIT {
 
     @Test
     void theResolverTakesThePlaceOfCoreDnsAndGivesItBack() throws IOException {
-        loadCompleteImage();
+        federation.loadImage("alpha", "deploy/build-image"); // The lab's own lacks the AOT cache.
         createNames();
         String corefile = installKubeadmAddon();
         Map<String, List<String>> expected = askAll();
@@ -80,12 +80,6 @@ class ClusterDnsIT {
         system.run(
                 "delete", "--ignore-not-found", "clusterrole,clusterrolebinding", "system:coredns");
         system.run("rollout", "status", DEPLOYMENT, "--timeout=3m");
-    }
-
-    /** The lab's own image lacks the AOT cache. */
-    private void loadCompleteImage() {
-        federation.lab(
-                "load", "alpha", CommandResult.run(List.of(BUILD_IMAGE.toString()), "").success());
     }
 
     private void createNames() throws IOException {

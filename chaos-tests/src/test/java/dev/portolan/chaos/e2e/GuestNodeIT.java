@@ -141,17 +141,17 @@ class GuestNodeIT {
             federation.member("beta").run("cordon", "beta");
             moveAgentTo("nowhere");
             federation.lab("guest", "beta", cgroupDriver);
-            for (String image : List.of("portolan", "postgres")) {
-                federation.lab(
-                        "load",
-                        "beta",
-                        LabFederation.ROOT + "/deploy/target/" + image + "-image.tar");
+            for (String script : List.of("deploy/build-image", "scripts/postgres-image")) {
+                federation.loadImage("beta", script);
             }
             moveAgentTo(GUEST);
         });
     }
 
-    /** Also spares the emulator the optimising compiler and most probes. */
+    /**
+     * Also spares the emulator the optimising compiler, most probes, and the loading of those
+     * classes that the resolver's AOT cache has.
+     */
     private void moveAgentTo(String node) {
         federation
                 .member("beta")
@@ -164,7 +164,8 @@ class GuestNodeIT {
                                 {"spec": {"template": {"spec": {"nodeSelector": {"kubernetes.io/hostname": "%s"}, "containers": [{
                                   "name": "agent", "startupProbe": {"periodSeconds": 60, "timeoutSeconds": 60},
                                   "env": [{"name": "JDK_JAVA_OPTIONS", "value":
-                                    "-Xmx384m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"}]}]}}}}
+                                    "-Xmx384m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote \
+                                -XX:+UseCompactObjectHeaders -XX:AOTCache=/opt/portolan/portolan-dns.aot -XX:ArchiveRelocationMode=0"}]}]}}}}
                                 """
                                         .formatted(node));
     }

@@ -169,6 +169,14 @@ final class LabFederation implements AutoCloseable {
         return runLabScript(command);
     }
 
+    /** Loads the image that a script of the repository builds into a member's nodes. */
+    void loadImage(String member, String script) {
+        lab(
+                "load",
+                member,
+                CommandResult.run(List.of(ROOT.resolve(script).toString()), "").success());
+    }
+
     void installVolumeAgents() {
         inEachMember(member -> join(member, "--volumes").success());
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.net.HostAndPort;
 
 import dev.portolan.model.resource.Document;
 
@@ -137,6 +138,26 @@ class MultiClusterServicesIT {
                     .isEqualTo(imported.uid());
             assertThat(lookup(addressType, "full")).contains(address);
             assertThat(lookup("SRV", "_http._tcp.full")).contains("42 full.mcs");
+        });
+    }
+
+    @Test
+    void aDualStackExportAnswersInEachFamilyOfTheMembers() {
+        alpha.apply(export("dual", "ipFamilyPolicy: PreferDualStack, " + ONE_PORT));
+        int families = gamma.get("pod/web").items("status", "podIPs").size();
+
+        eventually(() -> {
+            String[] addresses = gamma.field("serviceimport/dual", "{.spec.ips[*]}").split(" ");
+            assertThat(addresses).hasSize(families).doesNotContain("");
+            for (String address : addresses) {
+                assertThat(lookup(address.contains(":") ? "AAAA" : "A", "dual")).contains(address);
+                assertThat(
+                                gamma.exec(
+                                        "pod/web",
+                                        "timeout 5 wget -qO- http://"
+                                                + HostAndPort.fromParts(address, 42)))
+                        .isEqualTo("alpha");
+            }
         });
     }
 
