@@ -1,4 +1,4 @@
-# Builds Portolan and runs its tests. It leaves out the end-to-end tests, because the lab needs cgroup v1.
+# Builds Portolan and runs its tests. It leaves out the end-to-end tests, because the lab has not been tried on GitHub's runners.
 name: CI
 
 on:
