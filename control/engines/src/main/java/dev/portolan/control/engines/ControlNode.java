@@ -115,6 +115,7 @@ public final class ControlNode implements AutoCloseable {
         this.keyRotation =
                 new KeyRotationLoop(
                         replicated,
+                        this::state,
                         cipher,
                         options.nodeId(),
                         cluster::knownNodeNames,

@@ -5,9 +5,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.NodeName;
 import dev.portolan.model.object.ObjectSkeleton;
+import dev.portolan.model.placement.StoreState;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoreException;
@@ -21,11 +23,8 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Supplier;
 
@@ -41,6 +40,7 @@ public final class KeyRotationLoop implements AutoCloseable {
     private static final int REWRITES_PER_STEP = 200;
 
     private final ResourceStore rawStore;
+    private final Supplier<StoreState> rawState;
     private final SecretCipher cipher;
     private final NodeName self;
     private final Supplier<List<String>> nodes;
@@ -49,27 +49,27 @@ public final class KeyRotationLoop implements AutoCloseable {
     private final Thread thread = Thread.ofVirtual().name("key-rotation").unstarted(this::run);
     private volatile boolean closed;
 
-    /**
-     * The key ID of each stored Secret, cached to avoid parsing all Secrets in every step. Confined
-     * to the loop's thread.
-     */
-    private Map<Revision, String> keyByRevision = Map.of();
+    /** Confined to the loop's thread. */
+    private final SecretKeyIndex index = new SecretKeyIndex();
 
     /**
      * Creates the loop without starting it.
      *
      * @param rawStore the store below the encryption layer, which holds each Secret in its
      *     encrypted form (envelope)
+     * @param rawState this node's current state of that store
      * @param nodes the names of all nodes of the control cluster
      */
     public KeyRotationLoop(
             ResourceStore rawStore,
+            Supplier<StoreState> rawState,
             SecretCipher cipher,
             NodeName self,
             Supplier<List<String>> nodes,
             Leadership leadership,
             InstantSource clock) {
         this.rawStore = rawStore;
+        this.rawState = rawState;
         this.cipher = cipher;
         this.self = self;
         this.nodes = nodes;
@@ -120,14 +120,11 @@ public final class KeyRotationLoop implements AutoCloseable {
         List<String> localKeys =
                 keyset.map(keys -> List.copyOf(keys.ciphers().keySet())).orElse(List.of());
         EncryptionStatus after = before.withReport(self.value(), localKeys);
-        List<StoredObject> secrets = List.of();
-        if (leadership.leaderTerm().isPresent() && keyset.isPresent()) {
-            secrets = indexSecrets();
-            after =
-                    after.advance(
-                            keyset.get(),
-                            nodes.get(),
-                            List.copyOf(new TreeSet<>(keyByRevision.values())));
+        StoreState state = rawState.get();
+        boolean leads = leadership.leaderTerm().isPresent() && keyset.isPresent();
+        if (leads) {
+            index.update(state);
+            after = after.advance(keyset.orElseThrow(), nodes.get(), index.keys());
         }
         if (!after.equals(before) && !publish(object, after.writeTo(configMap))) {
             return;
@@ -140,25 +137,10 @@ public final class KeyRotationLoop implements AutoCloseable {
                                 + active
                                 + "; copy it from another node before this one restarts");
             }
-            rewrite(secrets, active);
+            if (leads) {
+                rewrite(state, active);
+            }
         }
-    }
-
-    private List<StoredObject> indexSecrets() {
-        List<StoredObject> secrets =
-                SecretCipher.listSecrets(
-                        type -> rawStore.list(type, Namespace.NONE, ReadConsistency.LOCAL).items());
-        Map<Revision, String> keys = new HashMap<>();
-        for (StoredObject secret : secrets) {
-            String cachedKey = keyByRevision.get(secret.revision());
-            keys.put(
-                    secret.revision(),
-                    cachedKey != null
-                            ? cachedKey
-                            : SecretCipher.keyOf(secret).orElse(EncryptionStatus.PLAINTEXT));
-        }
-        keyByRevision = keys;
-        return secrets;
     }
 
     /** Returns false if another node wrote first; the next step tries again. */
@@ -173,16 +155,14 @@ public final class KeyRotationLoop implements AutoCloseable {
      * Rewrites outdated Secrets. One that is refused does not hold up the others, and is reported
      * at the end.
      */
-    private void rewrite(List<StoredObject> secrets, String active) {
+    private void rewrite(StoreState state, String active) {
         int rewritten = 0;
         EncryptionException failure = null;
-        for (StoredObject secret : secrets) {
+        for (ResourceKey name : index.notEncryptedWith(active)) {
             if (rewritten == REWRITES_PER_STEP || closed || leadership.leaderTerm().isEmpty()) {
                 break;
             }
-            if (active.equals(keyByRevision.get(secret.revision()))) {
-                continue;
-            }
+            StoredObject secret = state.get(name).orElseThrow();
             try {
                 Document envelope =
                         cipher.encrypt(

@@ -56,6 +56,7 @@ class SecretEncryptionTest {
     private final SecretKeyset firstKeyset = SecretKeyset.generate();
     private final SecretKeyset rotatedKeyset = firstKeyset.withNewKey();
     private final Map<String, SecretCipher> ciphers = new HashMap<>();
+    private final Map<String, KeyRotationLoop> loops = new HashMap<>();
 
     @AfterEach
     void close() {
@@ -225,6 +226,31 @@ class SecretEncryptionTest {
         cipher("a").requireReadable(List.of(envelope()));
     }
 
+    @Test
+    void theIndexOfKeysFollowsRewritesAndDeletions() throws IOException {
+        var index = new SecretKeyIndex();
+        Revision plain =
+                ((WriteOutcome.Written) rawStore.write(Write.create(DB, secret("one"))))
+                        .singleObject()
+                        .revision();
+        index.update(rawStore.state());
+        assertThat(index.notEncryptedWith(firstKeyset.primary())).containsExactly(DB);
+
+        install(firstKeyset, "a");
+        rawStore.write(
+                Write.update(
+                        DB,
+                        cipher("a").encrypt(DB, secret("one"), Optional.of(firstKeyset.primary())),
+                        plain));
+        index.update(rawStore.state());
+        assertThat(index.keys()).containsExactly(firstKeyset.primary());
+        assertThat(index.notEncryptedWith(firstKeyset.primary())).isEmpty();
+
+        rawStore.write(Write.delete(DB, envelope().revision()));
+        index.update(rawStore.state());
+        assertThat(index.keys()).isEmpty();
+    }
+
     private void install(SecretKeyset keyset, String... nodes) throws IOException {
         for (String node : nodes) {
             Files.writeString(directory.resolve(node), keyset.toJson());
@@ -233,15 +259,19 @@ class SecretEncryptionTest {
 
     private void runRotationStep() {
         for (String node : NODES.reversed()) {
-            new KeyRotationLoop(
-                            rawStore,
-                            cipher(node),
-                            new NodeName(node),
-                            () -> NODES,
-                            node.equals("a")
-                                    ? Leadership.always(new Term(1))
-                                    : new LeadershipNotifier(),
-                            InstantSource.system())
+            loops.computeIfAbsent(
+                            node,
+                            _ ->
+                                    new KeyRotationLoop(
+                                            rawStore,
+                                            rawStore::state,
+                                            cipher(node),
+                                            new NodeName(node),
+                                            () -> NODES,
+                                            node.equals("a")
+                                                    ? Leadership.always(new Term(1))
+                                                    : new LeadershipNotifier(),
+                                            InstantSource.system()))
                     .step();
         }
     }
