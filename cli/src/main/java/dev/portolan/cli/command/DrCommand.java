@@ -189,7 +189,7 @@ public final class DrCommand {
                             options.selection.require(control),
                             target,
                             client.readyMembers(),
-                            client.backups(),
+                            client.backups(output::printProblems),
                             asOf.map(OffsetDateTime::toInstant).orElseGet(Instant::now),
                             location);
                 },
@@ -211,7 +211,7 @@ public final class DrCommand {
         try (ControlClient control = server.connect()) {
             List<VolumeBackup.Status> backups =
                     new RecoveryClient(control)
-                            .backups().stream()
+                            .backups(output::printProblems).stream()
                                     .filter(backup ->
                                             namespace
                                                     .map(backup.group().namespace().name()::equals)

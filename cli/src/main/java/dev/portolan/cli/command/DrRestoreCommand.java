@@ -164,7 +164,7 @@ final class DrRestoreCommand implements Callable<Integer> {
                                                     + " has no primary yet; see `portolan dr"
                                                     + " status`"));
             return VolumeBackup.pointsFor(
-                    client.backups(),
+                    client.backups(dr.output()::printProblems),
                     location.orElse(application.status().backupLocation()),
                     backupOf.get(),
                     own.keySet(),
@@ -205,11 +205,17 @@ final class DrRestoreCommand implements Callable<Integer> {
                 .map(name -> name.isEmpty() ? application.qualifiedName() : name);
     }
 
-    private static Instant newestTime(Map<String, List<RestorePoint>> points) {
-        return points.values().stream()
-                .flatMap(List::stream)
-                .map(RestorePoint::time)
-                .max(Comparator.naturalOrder())
-                .orElse(Instant.EPOCH);
+    private Instant newestTime(Map<String, List<RestorePoint>> points) {
+        Instant newest =
+                points.values().stream()
+                        .flatMap(List::stream)
+                        .map(RestorePoint::time)
+                        .max(Comparator.naturalOrder())
+                        .orElse(Instant.EPOCH);
+        // An application's own snapshots are ordered by their numbers.
+        if (fromBackup != null || retainedFrom != null) {
+            RestorePlan.checkLatest(newest, Instant.now());
+        }
+        return newest;
     }
 }

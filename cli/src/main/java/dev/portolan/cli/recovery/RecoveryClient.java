@@ -11,6 +11,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.volume.BackupLocation;
 import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -92,8 +94,31 @@ public final class RecoveryClient {
                 .toList();
     }
 
-    /** Returns the backups in all buckets. */
-    public List<VolumeBackup> backups() {
+    /**
+     * Returns the backups in all buckets.
+     *
+     * @param warnings gets a line for each location whose list may be out of date, if the user may
+     *     read the locations
+     */
+    public List<VolumeBackup> backups(Consumer<String> warnings) {
+        ControlClient.Answer locations =
+                control.send(
+                        "GET",
+                        ControlClient.path(ResourceType.BACKUP_LOCATIONS, Namespace.NONE, ""),
+                        "",
+                        "");
+        if (locations.status() != 403) {
+            ControlClient.require(locations, "listing the BackupLocations")
+                    .body()
+                    .items("items")
+                    .stream()
+                    .flatMap(item ->
+                            RestorePlan.staleListWarning(
+                                    BackupLocation.read(Document.wrap(item.deepCopy())))
+                                    .stream())
+                    .forEach(warnings);
+        }
+
         return control.list(ResourceType.VOLUME_BACKUPS, Namespace.NONE).stream()
                 .map(VolumeBackup::read)
                 .toList();

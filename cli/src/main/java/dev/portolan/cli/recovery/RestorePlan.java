@@ -4,6 +4,8 @@ import com.google.common.collect.Maps;
 
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.report.ExplainReport;
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.volume.BackupLocation;
 import dev.portolan.model.volume.ExternalStorage;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
@@ -30,6 +32,25 @@ public record RestorePlan(
         ProtectedApplication application,
         RestorePoint.Choice choice,
         Map<String, RestorePoint> points) {
+    /** The difference between two clocks that does not count as a fault. */
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
+
+    /**
+     * Checks that the point with the latest date can be taken for the last one made. Backups and
+     * retained copies are ordered only by their dates.
+     *
+     * @throws ClientException if that date is in the future
+     */
+    public static void checkLatest(Instant latest, Instant now) {
+        if (latest.isAfter(now.plus(MAX_CLOCK_SKEW))) {
+            throw new ClientException(
+                    "the newest restore point is dated "
+                            + latest
+                            + ", which is in the future: a clock is or was wrong, so another may"
+                            + " have newer data; list them, and choose with --as-of");
+        }
+    }
+
     /**
      * Plans a restore.
      *
@@ -123,6 +144,24 @@ public record RestorePlan(
         return rows.size() == 1
                 ? "no backups found; see `kubectl get backuplocations`"
                 : ExplainReport.table(rows);
+    }
+
+    /** Returns a warning unless the last attempt to list a location's bucket has succeeded. */
+    static Optional<String> staleListWarning(BackupLocation location) {
+        Optional<Condition> ready =
+                Condition.find(location.status().conditions(), BackupLocation.READY);
+        return ready.filter(Condition::isTrue).isPresent()
+                ? Optional.empty()
+                : Optional.of(
+                        "Warning: the list of backups in BackupLocation %s may be out of date: %s"
+                                .formatted(
+                                        location.name(),
+                                        ready.map(failed ->
+                                                        "since "
+                                                                + failed.lastTransitionTime()
+                                                                + ", "
+                                                                + failed.message())
+                                                .orElse("it has not been checked yet")));
     }
 
     private static String age(Instant time, Instant now) {

@@ -2,6 +2,7 @@ package dev.portolan.daemon.command;
 
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.client.InputFile;
+import dev.portolan.cli.recovery.RestorePlan;
 import dev.portolan.control.store.backup.BackupMetadata;
 import dev.portolan.daemon.node.ControlArchive;
 import dev.portolan.model.resource.Json;
@@ -158,6 +159,9 @@ final class DownloadCommand implements Callable<Integer> {
                     backups.stream().map(entry -> entry.point().time().toString()).toList();
             backup.print(String.join("\n", times), Json.tree(Map.of("backups", times)));
             return;
+        }
+        if (asOf.isEmpty()) {
+            RestorePlan.checkLatest(backups.getFirst().point().time(), Instant.now());
         }
         Path unpacked = Files.createTempDirectory(work, "");
         BackupMetadata metadata =

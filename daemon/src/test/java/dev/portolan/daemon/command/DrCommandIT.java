@@ -185,6 +185,7 @@ class DrCommandIT {
             assertThat(dr(federation, 0, "restore", "cart", "--list").out())
                     .contains(point.time().toString());
             assertOutcomeUnknown(federation, "restore cart --generation " + point.generation());
+            assertWarnsOfAStaleListOfBackups(federation);
             assertThat(
                             dr(
                                             federation,
@@ -286,6 +287,24 @@ class DrCommandIT {
         CommandResult result = CliFixture.run(line.toArray(String[]::new));
         assertThat(result.exitCode()).as("%s", result).isEqualTo(exitCode);
         return result.out() + result.err();
+    }
+
+    private static void assertWarnsOfAStaleListOfBackups(TestFederation federation) {
+        assertThat(dr(federation, 0, "backups").err()).isEmpty();
+        federation.apply(
+                Namespace.NONE,
+                """
+                apiVersion: portolan.dev/v1alpha1
+                kind: BackupLocation
+                metadata: {name: offsite}
+                spec: {s3: {bucket: backups}, secretName: absent}
+                """);
+        await().atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(dr(federation, 0, "backups").err())
+                                .contains(
+                                        "BackupLocation offsite may be out of date",
+                                        "portolan-system/absent"));
     }
 
     private static CommandResult dr(TestFederation federation, int exitCode, String... arguments) {

@@ -8,6 +8,7 @@ import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.replication.recovery.FallbackDecider;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
+import dev.portolan.replication.view.RollbackGrant;
 
 import java.util.Comparator;
 import java.util.List;
@@ -57,7 +58,7 @@ final class GenerationStatus {
                             pinned.stream()
                                     .findFirst()
                                     .filter(point -> !wasRestoredSince(status, point))
-                                    .map(point -> describeLoss(group.name(), point)));
+                                    .map(point -> describeLoss(group, point)));
         }
         Optional<String> damage =
                 view.groups().stream()
@@ -85,10 +86,19 @@ final class GenerationStatus {
                 .isPresent();
     }
 
-    private static String describeLoss(GroupName group, RestorePoint point) {
-        return "group %s has lost more than half of its data since generation %s, which is kept for the policy's retention.gracePeriod; if that was a mistake, run: portolan dr restore %s -n %s --as-of %s"
+    private static String describeLoss(GroupView view, RestorePoint point) {
+        GroupName group = view.name();
+        // A rollback's floor is the last snapshot before it.
+        String cause =
+                view.grant()
+                        .filter(grant -> point.generation().compareTo(grant.floor()) <= 0)
+                        .flatMap(grant -> RollbackGrant.pointOf(grant.reason()))
+                        .map(restored -> "was restored to " + restored.time() + ", and ")
+                        .orElse("");
+        return "group %s %shas lost more than half of its data since generation %s, which is kept for the policy's retention.gracePeriod; if that was a mistake, run: portolan dr restore %s -n %s --as-of %s"
                 .formatted(
                         group.group(),
+                        cause,
                         point.generation(),
                         group.application(),
                         group.namespace(),

@@ -20,9 +20,9 @@ import java.util.regex.Pattern;
 public final class RollbackGrant {
     private static final Pattern REASON =
             Pattern.compile(
-                    "(?:restore: )?rollback: to generation (\\d+) of (\\S+)(?: from (\\S+), group"
-                            + " (\\S+?)(?:, copy (\\S+?))?(?:, location (\\S+?))?)?(?:; all groups"
-                            + " stopped by (\\S+))?");
+                    "(?:restore: )?rollback: to generation (\\d+) of (\\S+)(?: from (?:a bucket via"
+                        + " )?(\\S+), group (\\S+?)(?:, copy (\\S+?))?(?:, location (\\S+?))?)?(?:;"
+                        + " all groups stopped by (\\S+))?");
 
     private RollbackGrant() {}
 
@@ -56,7 +56,7 @@ public final class RollbackGrant {
     }
 
     private static String describe(RestorePoint.Source source) {
-        return " from "
+        return (source.isBackup() ? " from a bucket via " : " from ")
                 + source.member()
                 + ", group "
                 + source.group()

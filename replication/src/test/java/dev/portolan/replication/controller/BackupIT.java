@@ -11,11 +11,13 @@ import dev.portolan.model.volume.BackupCredentials;
 import dev.portolan.model.volume.BackupLocation;
 import dev.portolan.model.volume.BucketAccess;
 import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.S3Bucket;
 import dev.portolan.replication.fake.BreakingProxy;
 import dev.portolan.replication.fake.ReplicationTestbed;
 import dev.portolan.replication.fake.SeaweedFs;
 import dev.portolan.replication.generation.DurableFileOps;
+import dev.portolan.replication.view.RollbackGrant;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -118,6 +120,42 @@ class BackupIT {
         federation.editPolicy(spec -> spec.remove("backup"));
         await().until(() -> federation.member("lon").secrets().isEmpty());
         assertThat(run("'type': 'Verify'").reason()).isEqualTo("NoBackupRule");
+    }
+
+    @Test
+    void aRestoreThatShrinksTheDataIsNamedAsTheCause() throws Exception {
+        awaitListed(1);
+        Files.writeString(journal("fra"), "x".repeat(4 << 20));
+        awaitNextCopy();
+
+        RestorePoint point = run("'type': 'Restore', " + LATEST).restorePoints().get("data");
+
+        awaitStatus(federation, status -> status.hasReason("DataShrank"));
+        assertThat(
+                        Condition.find(federation.status().conditions(), "DataIntact")
+                                .orElseThrow()
+                                .message())
+                .contains("was restored to " + point.time());
+        assertThat(RollbackGrant.reason(point)).contains("from a bucket via fra");
+    }
+
+    @Test
+    void theControlClusterIsBackedUpEvenIfNoBackupCanBeDeleted() throws Exception {
+        S3Bucket s3 = server.createBucket("unpruned", Optional.empty()).s3();
+        try (var proxy = new BreakingProxy(URI.create(s3.endpoint()).getPort(), "DELETE /")) {
+            putSecondLocation(s3, proxy);
+            federation.editSpec(
+                    BackupLocation.key("second"),
+                    spec ->
+                            spec.withObject("/controlCluster")
+                                    .put("interval", "1s")
+                                    .putObject("retention")
+                                    .put("latest", 1));
+
+            await().atMost(Duration.ofMinutes(1)).until(() -> controlBackups(s3).size() >= 4);
+            assertThat(federation.events())
+                    .anyMatch(event -> event.startsWith("BucketUnreachable: cannot delete"));
+        }
     }
 
     @Test
@@ -331,33 +369,33 @@ class BackupIT {
         S3Bucket s3 = server.createBucket("unlisted", Optional.empty()).s3();
         try (var proxy =
                 new BreakingProxy(URI.create(s3.endpoint()).getPort(), "index%2Fvolumes%2F[ &]")) {
-            var proxied =
-                    new S3Bucket(
-                            "http://127.0.0.1:" + proxy.port(),
-                            "",
-                            s3.bucket(),
-                            s3.prefix(),
-                            "",
-                            Optional.empty());
-
-            federation.putLocation(
-                    new BucketAccess(proxied, SeaweedFs.USER, SeaweedFs.PASSWORD, SeaweedFs.KEY),
-                    "second");
+            putSecondLocation(s3, proxy);
 
             await().atMost(Duration.ofSeconds(30))
                     .untilAsserted(() -> {
                         assertThat(federation.events())
                                 .anyMatch(event ->
                                         event.startsWith("BucketUnreachable: cannot list"));
-                        assertThat(
-                                        server.client()
-                                                .listObjectsV2(request ->
-                                                        request.bucket(s3.bucket())
-                                                                .prefix("prod/eu/index/control/"))
-                                                .contents())
-                                .isNotEmpty();
+                        assertThat(controlBackups(s3)).isNotEmpty();
                     });
         }
+    }
+
+    @Test
+    void aDeniedUploadStaysReportedUntilOneSucceeds() {
+        federation.putLocation(
+                new BucketAccess(access.s3(), SeaweedFs.READER, SeaweedFs.PASSWORD, SeaweedFs.KEY),
+                "first");
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> run("'type': 'Backup'").reason().equals("AccessDenied"));
+
+        await().during(Duration.ofSeconds(3))
+                .until(() -> federation.status().hasReason("AccessDenied"));
+
+        federation.putLocation(access, "first");
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> run("'type': 'Backup'").reason().equals("Completed"));
+        awaitBackedUp("Stored");
     }
 
     @Test
@@ -381,6 +419,27 @@ class BackupIT {
                 .untilAsserted(() ->
                         assertThat(federation.events())
                                 .contains("BucketSlow: the backup took more than 90 s"));
+    }
+
+    private void putSecondLocation(S3Bucket s3, BreakingProxy proxy) {
+        var proxied =
+                new S3Bucket(
+                        "http://127.0.0.1:" + proxy.port(),
+                        "",
+                        s3.bucket(),
+                        s3.prefix(),
+                        "",
+                        Optional.empty());
+        federation.putLocation(
+                new BucketAccess(proxied, SeaweedFs.USER, SeaweedFs.PASSWORD, SeaweedFs.KEY),
+                "second");
+    }
+
+    private List<S3Object> controlBackups(S3Bucket s3) {
+        return server.client()
+                .listObjectsV2(
+                        request -> request.bucket(s3.bucket()).prefix("prod/eu/index/control/"))
+                .contents();
     }
 
     private List<S3Object> objects(String folder) {

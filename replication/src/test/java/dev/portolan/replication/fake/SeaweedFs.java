@@ -28,9 +28,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A real S3 server on loopback, with one user. */
+/** A real S3 server on loopback, with one user who may do everything, and one who may only read. */
 public final class SeaweedFs implements AutoCloseable {
     public static final String USER = "portolan";
+    public static final String READER = "reader";
     public static final String PASSWORD = "not-a-secret";
     public static final String KEY = "k".repeat(32);
 
@@ -48,9 +49,10 @@ public final class SeaweedFs implements AutoCloseable {
                 Files.writeString(
                         directory.resolve("users.json"),
                         """
-                        {"identities": [{"name": "all", "credentials": [{"accessKey": "%s", "secretKey": "%s"}], "actions": ["Admin"]}]}
+                        {"identities": [{"name": "all", "credentials": [{"accessKey": "%s", "secretKey": "%s"}], "actions": ["Admin"]},
+                          {"name": "reader", "credentials": [{"accessKey": "%s", "secretKey": "%2$s"}], "actions": ["Read", "List"]}]}
                         """
-                                .formatted(USER, PASSWORD));
+                                .formatted(USER, PASSWORD, READER));
         int port = LoopbackPorts.allocate();
         endpoint = "http://127.0.0.1:" + port;
         command =
