@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** {@code portolan dr}: shows and moves the primaries of applications with replicated volumes. */
 @Command(
@@ -185,12 +186,23 @@ public final class DrCommand {
         return move(
                 control -> {
                     var client = new RecoveryClient(control);
+                    List<ProtectedApplication> applications = options.selection.require(control);
+                    List<VolumeBackup> backups = client.backups(output::printProblems);
                     return RecoveryPlan.fromBackups(
-                            options.selection.require(control),
+                            applications,
                             target,
                             client.readyMembers(),
-                            client.backups(output::printProblems),
-                            asOf.map(OffsetDateTime::toInstant).orElseGet(Instant::now),
+                            backups,
+                            asOf.map(OffsetDateTime::toInstant)
+                                    .orElseGet(() ->
+                                            RestorePlan.timeOfLatest(
+                                                    applications.stream()
+                                                            .map(
+                                                                    ProtectedApplication
+                                                                            ::qualifiedName)
+                                                            .collect(Collectors.toSet()),
+                                                    backups,
+                                                    Instant.now())),
                             location);
                 },
                 options,

@@ -107,16 +107,15 @@ public final class RecoveryClient {
                         ControlClient.path(ResourceType.BACKUP_LOCATIONS, Namespace.NONE, ""),
                         "",
                         "");
-        if (locations.status() != 403) {
-            ControlClient.require(locations, "listing the BackupLocations")
-                    .body()
-                    .items("items")
-                    .stream()
+        if (locations.isSuccess()) {
+            locations.body().items("items").stream()
                     .flatMap(item ->
                             RestorePlan.staleListWarning(
                                     BackupLocation.read(Document.wrap(item.deepCopy())))
                                     .stream())
                     .forEach(warnings);
+        } else if (locations.status() != 403) {
+            warnings.accept("Warning: cannot check the BackupLocations: " + locations.message());
         }
 
         return control.list(ResourceType.VOLUME_BACKUPS, Namespace.NONE).stream()

@@ -1,5 +1,6 @@
 package dev.portolan.cli.recovery;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Maps;
 
 import dev.portolan.cli.client.ClientException;
@@ -19,6 +20,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -49,6 +51,24 @@ public record RestorePlan(
                             + ", which is in the future: a clock is or was wrong, so another may"
                             + " have newer data; list them, and choose with --as-of");
         }
+    }
+
+    /**
+     * Returns a time that chooses the latest backups of some applications, each given as {@code
+     * NAMESPACE/APPLICATION}.
+     *
+     * @throws ClientException as {@link #checkLatest} does
+     */
+    public static Instant timeOfLatest(
+            Set<String> applications, List<VolumeBackup> backups, Instant now) {
+        Instant latest =
+                backups.stream()
+                        .filter(backup -> applications.contains(backup.application()))
+                        .flatMap(backup -> backup.status().points().stream())
+                        .map(RestorePoint::time)
+                        .reduce(now, Comparators::max);
+        checkLatest(latest, now);
+        return latest;
     }
 
     /**
