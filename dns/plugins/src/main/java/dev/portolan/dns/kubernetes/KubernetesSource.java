@@ -21,7 +21,7 @@ public interface KubernetesSource {
     /** The cluster to connect to and the kinds to watch. */
     record WatchRequest(ApiServerAccess access, RateLimits limits, List<WatchedKind> kinds) {
         public WatchRequest {
-            kinds = List.copyOf(kinds);
+            kinds = kinds.stream().distinct().toList(); // A source waits for each entry once.
         }
     }
 
