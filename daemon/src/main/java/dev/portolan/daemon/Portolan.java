@@ -30,6 +30,7 @@ import dev.portolan.daemon.command.DaemonCommand;
 import dev.portolan.daemon.command.DemoCommand;
 import dev.portolan.daemon.command.DnsCommand;
 import dev.portolan.daemon.command.EncryptionCommand;
+import dev.portolan.daemon.command.GatewayAgentCommand;
 import dev.portolan.daemon.command.InitCommand;
 import dev.portolan.daemon.command.VolumeAgentCommand;
 import dev.portolan.dns.socket.UdpSocket;
@@ -74,6 +75,7 @@ public final class Portolan {
                     DoctorCommand.class,
                     AgentCommand.class,
                     VolumeAgentCommand.class,
+                    GatewayAgentCommand.class,
                     ConfigCommand.class,
                     MigrateCommand.class,
                     DnsCommand.class,

@@ -33,6 +33,12 @@ public final class ManagedMetadata {
      */
     public static final String DERIVED = "portolan.dev/derived";
 
+    /**
+     * Annotation of an import's objects in {@code portolan-system}: {@code
+     * NAMESPACE/NAME[/MEMBER/POD]}.
+     */
+    public static final String DESTINATION = "portolan.dev/destination";
+
     /** Annotation: the revision of the template that was applied. */
     public static final String REVISION = "portolan.dev/revision";
 

@@ -4,6 +4,7 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.MessageText;
+import dev.portolan.model.service.AllowedCallers;
 import dev.portolan.model.service.ExportedMetadata;
 
 import java.util.regex.Pattern;
@@ -17,8 +18,10 @@ import java.util.regex.Pattern;
  *     takes 15 times the memory
  * @param metadata the labels and annotations to copy to the service's imports
  */
-public record ExportSettings(String answer, String drained, ExportedMetadata metadata) {
-    public static final ExportSettings NONE = new ExportSettings("", "", ExportedMetadata.NONE);
+public record ExportSettings(
+        String answer, String drained, ExportedMetadata metadata, AllowedCallers callers) {
+    public static final ExportSettings NONE =
+            new ExportSettings("", "", ExportedMetadata.NONE, AllowedCallers.ALL);
 
     private static final String ALL_MEMBERS = "true";
     private static final int MAX_ANSWER_CHARACTERS = 63;
@@ -30,7 +33,8 @@ public record ExportSettings(String answer, String drained, ExportedMetadata met
                         object.text("metadata", "annotations", ManagedMetadata.ANSWER),
                         MAX_ANSWER_CHARACTERS),
                 object.text("metadata", "annotations", ManagedMetadata.DRAINED),
-                ExportedMetadata.of(object));
+                ExportedMetadata.of(object),
+                AllowedCallers.of(object));
     }
 
     public boolean isDrained(ClusterName member) {
@@ -41,12 +45,13 @@ public record ExportSettings(String answer, String drained, ExportedMetadata met
 
     /**
      * Merges two settings. This instance takes precedence, except that the drained members of both
-     * are combined.
+     * are combined, and that both must admit a caller.
      */
     public ExportSettings merge(ExportSettings fallback) {
         return new ExportSettings(
                 answer.isEmpty() ? fallback.answer : answer,
                 drained + "," + fallback.drained,
-                metadata.mergedWith(fallback.metadata));
+                metadata.mergedWith(fallback.metadata),
+                callers.intersect(fallback.callers));
     }
 }

@@ -83,7 +83,7 @@ class ArchitectureTest {
                                     "replication",
                                     "compat")),
                     Map.entry("control", Set.of("model")),
-                    Map.entry("members", Set.of("model", "controller")),
+                    Map.entry("members", Set.of("model", "controller", "discovery")),
                     Map.entry("api", Set.of("model", "controller")),
                     Map.entry(
                             "telemetry",

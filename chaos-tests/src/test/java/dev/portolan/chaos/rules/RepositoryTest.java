@@ -116,8 +116,10 @@ class RepositoryTest {
     void everyTestBelongsToATier() throws Exception {
         assertThat(violatingLines(line -> OUTSIDE_THE_TIERS.matcher(line).lookingAt()))
                 .map(line -> line.replaceAll(".*/(\\w+)\\.java:.*", "$1"))
-                .as("scripts/nightly enables TarballIT; ResumeTest has a disabled sample")
-                .containsExactlyInAnyOrder("TarballIT", "ResumeTest");
+                .as(
+                        "scripts/nightly enables TarballIT, and has a step for GatewayIT;"
+                            + " ResumeTest has a disabled sample")
+                .containsExactlyInAnyOrder("TarballIT", "GatewayIT", "ResumeTest");
 
         List<String> otherNames = new ArrayList<>();
         for (String name : trackedFiles()) {

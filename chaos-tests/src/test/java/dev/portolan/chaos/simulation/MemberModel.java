@@ -145,7 +145,8 @@ final class MemberModel {
                 ConnectionMode.Push,
                 "",
                 /* suspend= */ false,
-                List.of());
+                List.of(),
+                Optional.empty());
     }
 
     private Stream<NodeModel.Pod> pods(ResourceKey template) {

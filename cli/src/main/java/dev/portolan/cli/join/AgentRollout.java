@@ -47,6 +47,13 @@ final class AgentRollout {
                 .map(daemonSet -> explain(cluster, daemonSet, "the volume agent"));
     }
 
+    /** Like {@link #findBlocker}, for the managed gateway. Empty if the member has none. */
+    static Optional<String> findGatewayBlocker(ClusterClient cluster) {
+        return cluster.get(MemberManifests.GATEWAY)
+                .filter(deployment -> !isComplete(deployment))
+                .map(deployment -> explain(cluster, deployment, "the gateway"));
+    }
+
     private static String explain(ClusterClient cluster, Document workload, String subject) {
         List<Document> pods =
                 cluster.connection()
@@ -61,8 +68,8 @@ final class AgentRollout {
                 .findFirst()
                 .orElse(
                         subject
-                                + " is not ready yet (its log: kubectl -n portolan-system logs -l"
-                                + " app.kubernetes.io/name="
+                                + " is not ready yet (its log: kubectl -n portolan-system logs"
+                                + " --all-containers -l app.kubernetes.io/name="
                                 + workload.name()
                                 + ")");
     }
@@ -82,13 +89,21 @@ final class AgentRollout {
     private static Stream<String> problems(Document pod) {
         Stream<String> containers =
                 pod.items("status", "containerStatuses").stream()
-                        .map(container -> container.at("/state/waiting"))
-                        .filter(waiting -> waiting.has("message"))
-                        .map(waiting ->
-                                waiting.path("message").asText()
-                                        + (waiting.path("reason").asText().contains("Image")
+                        .filter(container -> container.at("/state/waiting").has("message"))
+                        .map(container ->
+                                container.at("/state/waiting/message").asText()
+                                        + (container
+                                                        .at("/state/waiting/reason")
+                                                        .asText()
+                                                        .contains("Image")
                                                 ? "; load the image into the cluster, or name one"
-                                                        + " that it can pull with --image"
+                                                        + " that it can pull with "
+                                                        + (container
+                                                                        .path("name")
+                                                                        .asText()
+                                                                        .equals("haproxy")
+                                                                ? "--gateway-image"
+                                                                : "--image")
                                                 : ""));
         return Stream.concat(conditionMessages(pod, "PodScheduled", "False"), containers);
     }

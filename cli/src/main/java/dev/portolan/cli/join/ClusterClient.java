@@ -148,13 +148,20 @@ public final class ClusterClient implements AutoCloseable {
 
     /** Deletes an object and its dependents. Does nothing if the object does not exist. */
     void delete(ResourceKey key) {
+        delete(key, "?propagationPolicy=Background");
+    }
+
+    private void delete(ResourceKey key, String query) {
         MemberApi.Response response =
-                connection
-                        .api()
-                        .send("DELETE", path(key) + "?propagationPolicy=Background", null, null);
+                connection.api().send("DELETE", path(key) + query, null, null);
         if (response.code() != 404) {
             connection.api().requireSuccess("delete " + key, response);
         }
+    }
+
+    /** Deletes a pod with the shortest grace period that still waits for its kubelet. */
+    void deletePodNow(ResourceKey pod) {
+        delete(pod, "?gracePeriodSeconds=1");
     }
 
     /** Returns the key of an object of a built-in kind. */

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -38,7 +39,8 @@ final class CoreDnsForwarding {
     /** Returns instructions for making the change manually. */
     static String instructions(List<String> resolvers) {
         return "Add this server block to the Corefile of the cluster DNS (usually `kubectl -n"
-                + " kube-system edit configmap coredns`):\n"
+                + " kube-system edit configmap coredns`), in place of any other for"
+                + " clusterset.local:\n"
                 + CorefileEdit.block("", resolvers)
                 + "For kube-dns, add this to stubDomains in the ConfigMap kube-system/kube-dns"
                 + " instead: "
@@ -63,7 +65,7 @@ final class CoreDnsForwarding {
                     .anyMatch(CorefileEdit::servesZoneAlready)) {
                 return Optional.of(
                         "its configuration already mentions clusterset.local; remove those lines"
-                                + " unless they forward to Portolan");
+                                + " unless they forward to the addresses below");
             }
             String block = CorefileEdit.block(corefile, resolvers);
             if (CorefileEdit.importsCustomServers(corefile)) {
@@ -87,6 +89,19 @@ final class CoreDnsForwarding {
             }
             return Optional.of(String.valueOf(e.getMessage()));
         }
+    }
+
+    /**
+     * Returns true if CoreDNS has a block for {@code clusterset.local}, but does not name a
+     * resolver.
+     */
+    boolean forwardsElsewhereThan(String resolver) {
+        String all =
+                Stream.of(MAIN_CONFIG_MAP, CUSTOM_CONFIG_MAP)
+                        .flatMap(key -> cluster.get(key).stream())
+                        .flatMap(found -> found.textMap("data").values().stream())
+                        .collect(Collectors.joining());
+        return all.contains("clusterset.local") && !all.contains(resolver);
     }
 
     /** Removes the forwarding server block, if present. */

@@ -4,6 +4,7 @@ import dev.portolan.cli.client.ClientException;
 import dev.portolan.discovery.client.Cidr;
 import dev.portolan.model.cluster.Gateway;
 import dev.portolan.model.net.HostPort;
+import dev.portolan.model.resource.Document;
 
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -55,6 +56,11 @@ final class JoinAddresses {
     static String resolver(String address) {
         URI parsed = parse("--resolver", address, DNS_PORT);
         return toUrlHost(resolve("--resolver", parsed)) + ":" + parsed.getPort();
+    }
+
+    /** Returns {@code IP:PORT} of the resolver behind a Service. */
+    static String resolverBehind(Document service) {
+        return new HostPort(service.text("spec", "clusterIP"), DNS_PORT).toString();
     }
 
     static Gateway gateway(String address) {

@@ -14,6 +14,7 @@ import java.util.Optional;
 /** The options of {@code portolan join}. An absent option keeps its value from an earlier join. */
 public final class JoinOptions {
     static final String DEFAULT_IMAGE = "localhost/portolan:" + PortolanVersion.CURRENT;
+    static final String DEFAULT_GATEWAY_IMAGE = "haproxy:2.6";
 
     @Option(
             names = "--mode",
@@ -91,11 +92,26 @@ public final class JoinOptions {
 
     @Option(
             names = "--gateway",
-            paramLabel = "HOST[:PORT]",
+            paramLabel = "managed|none|HOST[:PORT]",
             description =
-                    "The entry point for traffic from other pod networks, and its HTTP port for"
-                            + " probes (default port: 80).")
+                    "managed installs a gateway that carries calls to and from other members. HOST"
+                        + " names an entry point of your own, and its HTTP port for probes (default"
+                        + " port: 80). none removes either.")
     Optional<String> gateway = Optional.empty();
+
+    @Option(
+            names = "--gateway-image",
+            paramLabel = "IMAGE",
+            description = "The managed gateway's HAProxy (default: " + DEFAULT_GATEWAY_IMAGE + ").")
+    Optional<String> gatewayImage = Optional.empty();
+
+    @Option(
+            names = "--gateway-address",
+            paramLabel = "HOST:PORT",
+            description =
+                    "The address at which other members reach the managed gateway (default, or if"
+                            + " empty: that of its load balancer).")
+    Optional<String> gatewayAddress = Optional.empty();
 
     @Option(
             names = "--label",

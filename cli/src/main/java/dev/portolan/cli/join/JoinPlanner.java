@@ -6,6 +6,7 @@ import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ConnectionMode;
+import dev.portolan.model.cluster.ManagedGateway;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.object.ObjectSkeleton;
@@ -30,6 +31,8 @@ final class JoinPlanner {
      * name, and the agent chooses the actual address.
      */
     private static final String IN_CLUSTER_ENDPOINT = "https://kubernetes.default.svc";
+
+    private static final String MANAGED = "managed";
 
     /**
      * The state of the cluster and of the federation before the join.
@@ -193,6 +196,35 @@ final class JoinPlanner {
         return options.volumes.equals(Optional.of(false));
     }
 
+    /** Returns the managed gateway that the member gets, or keeps from an earlier join. */
+    Optional<ManagedGateway> managedGateway() {
+        Optional<ManagedGateway> stored = storedGateway();
+        if (!options.gateway.map(MANAGED::equals).orElse(stored.isPresent())) {
+            if (options.gatewayImage.isPresent() || options.gatewayAddress.isPresent()) {
+                throw new ClientException(
+                        "--gateway-image and --gateway-address need --gateway managed");
+            }
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(
+                    new ManagedGateway(
+                            options.gatewayImage
+                                    .or(() -> stored.map(ManagedGateway::image))
+                                    .filter(image -> !image.isEmpty())
+                                    .orElse(JoinOptions.DEFAULT_GATEWAY_IMAGE),
+                            options.gatewayAddress
+                                    .or(() -> stored.map(ManagedGateway::address))
+                                    .orElse("")));
+        } catch (IllegalArgumentException e) {
+            throw new ClientException("--gateway-address must be HOST:PORT", e);
+        }
+    }
+
+    private Optional<ManagedGateway> storedGateway() {
+        return existing.flatMap(member -> member.spec().managedGateway());
+    }
+
     private Optional<String> gateImage() {
         return existing.map(member -> member.spec().volumeGateImage())
                 .filter(image -> !image.isEmpty());
@@ -233,8 +265,22 @@ final class JoinPlanner {
             spec.putNull("volumeGateImage");
         }
         options.podNetwork.ifPresent(network -> spec.put("podNetwork", network));
-        options.gateway.ifPresent(
-                gateway -> spec.set("gateway", Json.tree(JoinAddresses.gateway(gateway))));
+        if (options.gateway
+                .filter(value -> !value.equals(MANAGED) && !value.equals("none"))
+                .isPresent()) {
+            spec.set("gateway", Json.tree(JoinAddresses.gateway(options.gateway.get())));
+        } else if (options.gateway.isPresent()
+                && existing.flatMap(member -> member.spec().gateway()).isPresent()) {
+            spec.putNull("gateway");
+        }
+        if (storedGateway().isPresent()) {
+            spec.putNull("managedGateway");
+        }
+        managedGateway()
+                .ifPresent(gateway ->
+                        spec.putObject("managedGateway")
+                                .put("image", gateway.image())
+                                .put("address", gateway.address()));
         return Document.wrap(root);
     }
 

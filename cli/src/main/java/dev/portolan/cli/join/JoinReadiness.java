@@ -4,6 +4,7 @@ import dev.portolan.cli.client.ClientException;
 import dev.portolan.model.cluster.AgentStatus;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.MessageText;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.function.Consumer;
  */
 record JoinReadiness(MemberRegistry registry, ClusterClient cluster, Consumer<String> progress) {
     private static final Duration DNS_TIMEOUT = Duration.ofSeconds(45);
+    private static final Duration ADDRESS_TIMEOUT = Duration.ofSeconds(20);
 
     /**
      * Waits until the member and its agents are Ready.
@@ -27,7 +29,8 @@ record JoinReadiness(MemberRegistry registry, ClusterClient cluster, Consumer<St
                         () ->
                                 AgentRollout.findBlocker(cluster)
                                         .or(() -> AgentRollout.findVolumeAgentBlocker(cluster))
-                                        .or(this::notReadyReason),
+                                        .or(this::notReadyReason)
+                                        .or(() -> AgentRollout.findGatewayBlocker(cluster)),
                         timeout,
                         progress);
         if (blocker.isPresent()) {
@@ -51,6 +54,30 @@ record JoinReadiness(MemberRegistry registry, ClusterClient cluster, Consumer<St
                         .map(error ->
                                 "warning: " + error + "; `portolan doctor` says what to check")
                         .orElse("clusterset.local resolves in the agent's pod"));
+    }
+
+    /**
+     * Waits for the managed gateway's address. A timeout is only a warning, because a member behind
+     * NAT never gets one.
+     */
+    void awaitGatewayAddress() throws InterruptedException {
+        progress.accept(
+                BlockerPoller.awaitCleared(
+                                () ->
+                                        Optional.of(MemberStatusChecks.NO_GATEWAY_ADDRESS)
+                                                .filter(_ ->
+                                                        member().managedGatewayAddresses()
+                                                                .isEmpty()),
+                                ADDRESS_TIMEOUT,
+                                _ -> {})
+                        .map(problem ->
+                                "warning: "
+                                        + problem
+                                        + "; "
+                                        + MemberStatusChecks.GATEWAY_ADDRESS_ADVICE)
+                        .orElseGet(() ->
+                                "the gateway takes calls at "
+                                        + MessageText.list(member().managedGatewayAddresses())));
     }
 
     private Optional<String> notReadyReason() {

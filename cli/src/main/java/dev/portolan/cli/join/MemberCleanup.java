@@ -7,6 +7,7 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.members.connect.ApiCatalog;
 import dev.portolan.members.connect.MemberApi;
+import dev.portolan.members.gateway.GatewayObjects;
 import dev.portolan.members.pull.JoinToken;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
@@ -56,6 +57,7 @@ record MemberCleanup(ClusterClient cluster, String federationUid, Consumer<Strin
                         MemberManifests.access(),
                         MemberManifests.operators(),
                         MemberManifests.volumeAgent().reversed(),
+                        MemberManifests.gateway().reversed(),
                         MemberManifests.agent().reversed(),
                         MemberManifests.pullOnly())
                 .flatMap(List::stream)
@@ -102,6 +104,7 @@ record MemberCleanup(ClusterClient cluster, String federationUid, Consumer<Strin
      */
     void uninstall() throws InterruptedException {
         new CoreDnsForwarding(cluster).restore();
+        stopGatewayPods();
         VolumeAgentRemoval.deleteBackupCredentials(cluster);
         List.of(
                         AgentObjects.HEARTBEAT,
@@ -233,5 +236,29 @@ record MemberCleanup(ClusterClient cluster, String federationUid, Consumer<Strin
                                 && !ManagedMetadata.contentDigest(object).isEmpty()
                                 && !object.has("metadata", "ownerReferences"))
                 .toList();
+    }
+
+    /**
+     * A namespace that still has such a pod would terminate only after half of the pod's five
+     * minutes of grace.
+     */
+    private void stopGatewayPods() throws InterruptedException {
+        // After a timeout, the wait for the namespace reports the failure.
+        var _ =
+                BlockerPoller.awaitCleared(
+                        () -> {
+                            List<Document> pods =
+                                    cluster.connection()
+                                            .list(
+                                                    ResourceType.PODS,
+                                                    Namespace.SYSTEM,
+                                                    Map.of(
+                                                            "app.kubernetes.io/name",
+                                                            GatewayObjects.NAME));
+                            pods.stream().map(ClusterClient::keyOf).forEach(cluster::deletePodNow);
+                            return pods.stream().findAny().map(_ -> "the gateway is stopping");
+                        },
+                        DELETION_TIMEOUT,
+                        progress);
     }
 }

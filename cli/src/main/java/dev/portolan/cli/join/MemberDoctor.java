@@ -1,6 +1,7 @@
 package dev.portolan.cli.join;
 
 import dev.portolan.cli.client.ClientException;
+import dev.portolan.members.gateway.GatewayObjects;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.resource.ResourceType;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The checks of {@code portolan doctor}. They change nothing in any cluster. */
 public final class MemberDoctor {
@@ -63,6 +65,15 @@ public final class MemberDoctor {
                                 registry.now()));
                 findings.add(
                         checkNetworks(member, NodeTopology.of(cluster.list(ResourceType.NODES))));
+                member.spec()
+                        .managedGateway()
+                        .flatMap(_ -> gatewayProblem(cluster))
+                        .ifPresent(problem ->
+                                findings.add(
+                                        DoctorFinding.failed(
+                                                "gateway",
+                                                problem,
+                                                DoctorFinding.rejoinAdvice(member.name()))));
                 AgentRollout.findBlocker(cluster)
                         .ifPresent(blocker ->
                                 findings.add(
@@ -76,6 +87,27 @@ public final class MemberDoctor {
                     DoctorFinding.skipped("other checks", String.valueOf(e.getMessage()), fix));
         }
         return findings;
+    }
+
+    private static Optional<String> gatewayProblem(ClusterClient cluster) {
+        return Stream.of(
+                        MemberManifests.GATEWAY,
+                        GatewayObjects.SERVICE,
+                        MemberManifests.GATEWAY_DNS)
+                .filter(key -> cluster.get(key).isEmpty())
+                .findFirst()
+                .map(key -> key + " does not exist")
+                .or(() -> AgentRollout.findGatewayBlocker(cluster))
+                .or(() ->
+                        MemberInstallation.findIn(cluster)
+                                .filter(installed -> installed.chosenResolvers().isEmpty())
+                                .flatMap(_ -> cluster.get(MemberManifests.GATEWAY_DNS))
+                                .map(JoinAddresses::resolverBehind)
+                                .filter(new CoreDnsForwarding(cluster)::forwardsElsewhereThan)
+                                .map(resolver ->
+                                        "CoreDNS does not forward clusterset.local to the gateway"
+                                                + " at "
+                                                + resolver));
     }
 
     private static DoctorFinding checkPermissions(

@@ -2,6 +2,9 @@ package dev.portolan.cli.join;
 
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.client.UserKubeconfig;
+import dev.portolan.members.FederationUid;
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.members.connect.MemberAccess;
 import dev.portolan.members.connect.MemberToken;
 import dev.portolan.members.connect.SecretData;
@@ -25,6 +28,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * One run of {@code portolan join}. Every step can be repeated, so a second run finishes an
@@ -81,6 +85,14 @@ public final class MemberJoin {
             throw new ClientException(
                     "--rotate-volume-key needs a member with the volume agent; see --volumes");
         }
+        if (options.gateway.isEmpty()
+                && planner.managedGateway().isEmpty()
+                && cluster.get(MemberManifests.GATEWAY).isPresent()) {
+            throw new ClientException(
+                    "this cluster has a managed gateway that its MemberCluster does not name; keep"
+                        + " it with --gateway managed and your earlier gateway options, or remove"
+                        + " it with --gateway none");
+        }
         installation = planner.installation(control);
         member = planner.memberCluster();
         registry.validate(member);
@@ -90,8 +102,11 @@ public final class MemberJoin {
     public ManifestYaml memberYaml() {
         return new ManifestYaml(
                 "Apply these objects to the member.\n"
-                        + CoreDnsForwarding.instructions(installation.resolvers()),
-                memberObjects());
+                        + CoreDnsForwarding.instructions(
+                                planner.managedGateway().isPresent()
+                                        ? gatewayResolvers()
+                                        : installation.resolvers()),
+                Stream.concat(memberObjects().stream(), gatewayObjects().stream()).toList());
     }
 
     /** Returns the values for the agent's Helm chart as YAML. */
@@ -155,21 +170,13 @@ public final class MemberJoin {
 
         Optional<Instant> revokeBefore =
                 planner.replicatesVolumes() ? installVolumeCertificate(progress) : Optional.empty();
-        Optional<String> manualDnsReason =
-                installation.skipDns()
-                        ? Optional.of("--skip-dns is set")
-                        : new CoreDnsForwarding(cluster).forwardTo(installation.resolvers());
-        progress.accept(
-                manualDnsReason
-                        .map(reason ->
-                                "CoreDNS is not set up: "
-                                        + reason
-                                        + ".\n"
-                                        + CoreDnsForwarding.instructions(installation.resolvers()))
-                        .orElse(
-                                "CoreDNS forwards clusterset.local to "
-                                        + String.join(", ", installation.resolvers())));
-
+        boolean hasGateway = planner.managedGateway().isPresent();
+        boolean forwardsDns = false;
+        if (hasGateway) {
+            installGateway(progress);
+        } else {
+            forwardsDns = forwardDns(installation.resolvers(), progress);
+        }
         switch (installation.mode()) {
             case Push -> storeToken();
             case Pull -> installJoinToken();
@@ -178,16 +185,104 @@ public final class MemberJoin {
         progress.accept(
                 "registered in " + installation.mode().name().toLowerCase(Locale.ROOT) + " mode");
 
+        if (!hasGateway) {
+            removeGateway(progress);
+        }
         var readiness = new JoinReadiness(registry, cluster, progress);
         readiness.awaitAgents(timeout);
         revokeBefore.ifPresent(time -> {
             VolumeCertificates.revokeBefore(registry, installation.member(), time);
             progress.accept("revoked the earlier volume certificates");
         });
-        if (manualDnsReason.isEmpty()) {
+        if (hasGateway) {
+            // The gateway answers only now, because it needed the member's registration to start.
+            forwardsDns = forwardDns(gatewayResolvers(), progress);
+            readiness.awaitGatewayAddress();
+        }
+        if (forwardsDns) {
             readiness.awaitDns();
         }
         progress.accept(installation.member() + " is Ready");
+    }
+
+    /** Returns false if the user must change the cluster DNS. */
+    private boolean forwardDns(List<String> resolvers, Consumer<String> progress) {
+        Optional<String> manualReason =
+                installation.skipDns()
+                        ? Optional.of("--skip-dns is set")
+                        : new CoreDnsForwarding(cluster).forwardTo(resolvers);
+        progress.accept(
+                manualReason
+                        .map(reason ->
+                                "CoreDNS is not set up: "
+                                        + reason
+                                        + ".\n"
+                                        + CoreDnsForwarding.instructions(resolvers))
+                        .orElse(
+                                "CoreDNS forwards clusterset.local to "
+                                        + String.join(", ", resolvers)));
+        return manualReason.isEmpty();
+    }
+
+    /** Returns the gateway's own resolver, unless the user has chosen others. */
+    private List<String> gatewayResolvers() {
+        return installation.chosenResolvers().isEmpty()
+                ? List.of(
+                        cluster.get(MemberManifests.GATEWAY_DNS)
+                                .map(JoinAddresses::resolverBehind)
+                                .orElse(
+                                        "CLUSTER_IP_OF_"
+                                                + MemberManifests.GATEWAY_DNS.name()
+                                                + ":1053"))
+                : installation.chosenResolvers();
+    }
+
+    private List<Document> gatewayObjects() {
+        return planner.managedGateway()
+                .map(settings -> MemberManifests.gateway(installation, settings))
+                .orElse(List.of());
+    }
+
+    /**
+     * Deletes the routes of a former federation, whose ports this one will give to other services.
+     */
+    private void installGateway(Consumer<String> progress) {
+        Stream.of(ResourceType.SERVICES, ResourceType.ENDPOINT_SLICES, ResourceType.CONFIG_MAPS)
+                .flatMap(type ->
+                        cluster
+                                .connection()
+                                .list(
+                                        type,
+                                        Namespace.SYSTEM,
+                                        Map.of(ManagedMetadata.DERIVED, "import"))
+                                .stream())
+                .filter(route ->
+                        !ManagedMetadata.isManagedBy(
+                                route, new FederationUid(installation.federation())))
+                .map(ClusterClient::keyOf)
+                .forEach(cluster::delete);
+        gatewayObjects().forEach(cluster::apply);
+        progress.accept("installed the gateway");
+    }
+
+    /** The ServiceAccount comes first and goes last, so it shows that something is left. */
+    private void removeGateway(Consumer<String> progress) {
+        List<ResourceKey> keys =
+                MemberManifests.gateway().stream().map(ClusterClient::keyOf).toList();
+        if (cluster.get(keys.getFirst()).isPresent()) {
+            keys.reversed().forEach(cluster::delete);
+            cluster.get(AgentObjects.REPORT)
+                    .ifPresent(_ ->
+                            cluster.patch(
+                                    AgentObjects.REPORT,
+                                    patch ->
+                                            patch.withObject("/data")
+                                                    .putNull(AgentObjects.GATEWAY_KEY)));
+            progress.accept(
+                    "removed the gateway and its resolver; the cluster DNS must now forward"
+                            + " clusterset.local to "
+                            + String.join(", ", installation.resolvers()));
+        }
     }
 
     private void install(Consumer<String> progress) {

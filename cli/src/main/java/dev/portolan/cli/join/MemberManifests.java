@@ -7,7 +7,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import dev.portolan.api.schema.MemberCrds;
 import dev.portolan.cli.client.KubectlApply;
 import dev.portolan.members.connect.MemberConnection;
+import dev.portolan.members.gateway.GatewayObjects;
 import dev.portolan.model.cluster.ConnectionMode;
+import dev.portolan.model.cluster.ManagedGateway;
 import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -31,6 +33,11 @@ public final class MemberManifests {
 
     static final ResourceKey VOLUME_AGENT =
             new ResourceKey(ResourceType.DAEMON_SETS, Namespace.SYSTEM, "portolan-volumes");
+
+    static final ResourceKey GATEWAY =
+            new ResourceKey(ResourceType.DEPLOYMENTS, Namespace.SYSTEM, GatewayObjects.NAME);
+    static final ResourceKey GATEWAY_DNS =
+            new ResourceKey(ResourceType.SERVICES, Namespace.SYSTEM, "portolan-gateway-dns");
 
     private MemberManifests() {}
 
@@ -100,6 +107,25 @@ public final class MemberManifests {
                 .map(object ->
                         object.kind().equals("DaemonSet")
                                 ? configuredForVolumes(object, installation)
+                                : object)
+                .map(MemberManifests::labelled)
+                .toList();
+    }
+
+    /** Returns the objects of the managed gateway, in apply order. */
+    static List<Document> gateway() {
+        return loadResource("gateway.yaml");
+    }
+
+    /** Returns {@link #gateway()} for one member. */
+    static List<Document> gateway(MemberInstallation installation, ManagedGateway settings) {
+        return gateway().stream()
+                .map(object ->
+                        object.kind().equals("Deployment")
+                                ? withContainer(object, installation, List.of())
+                                        .edit(root ->
+                                                root.withObject("/spec/template/spec/containers/1")
+                                                        .put("image", settings.image()))
                                 : object)
                 .map(MemberManifests::labelled)
                 .toList();

@@ -3,6 +3,7 @@ package dev.portolan.cli.join;
 import dev.portolan.members.agent.LatencyPeer;
 import dev.portolan.model.cluster.AgentStatus;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.GatewayStatus;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.MessageText;
@@ -19,6 +20,12 @@ import java.util.stream.Stream;
  * to the member.
  */
 record MemberStatusChecks(MemberCluster member, List<MemberCluster> allMembers) {
+    static final String NO_GATEWAY_ADDRESS =
+            "the gateway has no address, so this member can call others, but cannot be called";
+    static final String GATEWAY_ADDRESS_ADVICE =
+            "wait for the load balancer of the Service portolan-system/portolan-gateway, or forward"
+                    + " a port to that Service and join with --gateway-address";
+
     List<DoctorFinding> findings() {
         if (!member.isReady()) {
             String message =
@@ -41,7 +48,9 @@ record MemberStatusChecks(MemberCluster member, List<MemberCluster> allMembers) 
                                         "the control cluster reaches Kubernetes "
                                                 + member.status().kubernetesVersion()),
                                 checkCrds(),
-                                checkTraffic()));
+                                member.spec().managedGateway().isPresent()
+                                        ? checkGateway()
+                                        : checkTraffic()));
         if (member.isAgentReady()) {
             findings.add(DoctorFinding.ok("agent", "its heartbeat is fresh"));
             findings.add(checkDns());
@@ -94,6 +103,38 @@ record MemberStatusChecks(MemberCluster member, List<MemberCluster> allMembers) 
                                 + " with --pod-network or --gateway; see docs/guides/services.md");
     }
 
+    private DoctorFinding checkGateway() {
+        GatewayStatus status = member.gatewayStatus().orElse(null);
+        if (status == null || !status.error().isEmpty()) {
+            return DoctorFinding.failed(
+                    "gateway",
+                    status == null ? "it has not started" : status.error(),
+                    "in the member, run `kubectl -n portolan-system logs"
+                            + " deployment/portolan-gateway --all-containers`");
+        }
+        List<String> unreachable =
+                otherMembers()
+                        .filter(other ->
+                                other.isServing() && status.unreachable().contains(other.name()))
+                        .map(other ->
+                                other.name()
+                                        + " at "
+                                        + String.join(" or ", other.managedGatewayAddresses()))
+                        .toList();
+        if (!unreachable.isEmpty()) {
+            return DoctorFinding.failed(
+                    "gateway",
+                    "it does not reach " + MessageText.list(unreachable),
+                    "allow TCP from this member's pods to that address, and check the gateway"
+                            + " there");
+        }
+        return member.managedGatewayAddresses().isEmpty()
+                ? DoctorFinding.warning("gateway", NO_GATEWAY_ADDRESS, GATEWAY_ADDRESS_ADVICE)
+                : DoctorFinding.ok(
+                        "gateway",
+                        "it takes calls at " + MessageText.list(member.managedGatewayAddresses()));
+    }
+
     private DoctorFinding checkDns() {
         Optional<String> error = member.status().agent().map(AgentStatus::dnsError);
         if (error.isEmpty()) {
@@ -106,8 +147,11 @@ record MemberStatusChecks(MemberCluster member, List<MemberCluster> allMembers) 
                         "DNS",
                         error.get(),
                         DoctorFinding.rejoinAdvice(member.name())
-                                + " to set up CoreDNS, and let CoreDNS reach the control nodes' DNS"
-                                + " port (1053, UDP and TCP)");
+                                + " to set up CoreDNS, and let CoreDNS reach the "
+                                + (member.spec().managedGateway().isPresent()
+                                        ? "gateway's"
+                                        : "control nodes'")
+                                + " DNS port (1053, UDP and TCP)");
     }
 
     private DoctorFinding checkReachability(LatencyPeer peer) {
@@ -117,6 +161,19 @@ record MemberStatusChecks(MemberCluster member, List<MemberCluster> allMembers) 
                         + peer.name()
                         + " a --gateway that they reach";
         if (member.status().unreachable().contains(peer.name())) {
+            if (member.spec().managedGateway().isPresent()
+                    && otherMembers()
+                            .anyMatch(other ->
+                                    other.name().equals(peer.name())
+                                            && other.spec().managedGateway().isPresent())) {
+                return DoctorFinding.warning(
+                        "reachability",
+                        target
+                                + " does not answer; calls do not need it, but placement has no"
+                                + " latency to that member",
+                        "allow TCP from this member's pods to that address");
+            }
+
             return DoctorFinding.failed("reachability", target + " does not answer", fix);
         }
         return member.status().latency().stream()

@@ -8,12 +8,14 @@ import dev.portolan.cli.client.KubectlApply;
 import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ConnectionMode;
+import dev.portolan.model.cluster.ManagedGateway;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.WorkloadAdoption;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import picocli.CommandLine;
 
@@ -164,6 +166,36 @@ class JoinPlannerTest {
                         })
                 .isInstanceOf(ClientException.class)
                 .hasMessageStartingWith(option + " must be");
+    }
+
+    @Test
+    void keepsAManagedGatewayUntilItIsRemoved() {
+        addMember("fra", "id", "managedGateway: {image: mine, address: 'lb.example.org:443'}");
+
+        assertThat(plan().managedGateway())
+                .contains(new ManagedGateway("mine", "lb.example.org:443"));
+        assertThat(plan("--gateway-address=").managedGateway())
+                .contains(new ManagedGateway("mine", ""));
+        assertThat(plan("--gateway=none").memberCluster().at("spec", "managedGateway").isNull())
+                .isTrue();
+        assertThatThrownBy(plan("--gateway=none", "--gateway-image=x")::memberCluster)
+                .hasMessageContaining("need --gateway managed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "lb.example.org",
+                "a..b:1",
+                "fd@3:1",
+                "$HOME:1",
+                "1.2.3:1",
+                "10.0.0.1:0",
+                "[10.0.0.1]:1"
+            })
+    void refusesAGatewayAddressThatHaproxyWouldMisread(String address) {
+        assertThatThrownBy(plan("--gateway=managed", "--gateway-address=" + address)::memberCluster)
+                .hasMessageStartingWith("--gateway-address must be");
     }
 
     private void addMember(String name, String id, String spec) {

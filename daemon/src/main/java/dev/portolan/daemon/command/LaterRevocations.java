@@ -9,6 +9,7 @@ import dev.portolan.control.store.encryption.SecretCipher;
 import dev.portolan.control.store.state.FederationState;
 import dev.portolan.control.store.state.StoreCommand;
 import dev.portolan.members.connect.SecretData;
+import dev.portolan.members.gateway.GatewayCertificates;
 import dev.portolan.members.pull.JoinToken;
 import dev.portolan.model.control.RevocationList;
 import dev.portolan.model.object.ObjectSkeleton;
@@ -47,6 +48,7 @@ record LaterRevocations(Backup newer, SecretCipher cipher) {
         }
         state = merge(state, RevocationList.KEY, endedAgentKeys(state));
         state = merge(state, RevocationList.VOLUME_AGENTS_KEY, Map.of());
+        state = withoutEndedGatewayKeys(state);
         BackupMetadata metadata = backup.metadata();
         return Backup.complete(metadata.cluster(), metadata.takenAt(), metadata.index(), state);
     }
@@ -67,6 +69,29 @@ record LaterRevocations(Backup newer, SecretCipher cipher) {
                     entries.put(agent.id(), revocation.format());
                 });
         return entries;
+    }
+
+    /**
+     * Deletes each gateway Secret that has since been deleted, which is how its keys are revoked.
+     */
+    private FederationState withoutEndedGatewayKeys(FederationState state) {
+        FederationState next = state;
+        for (StoredObject secret : state.list(ResourceType.SECRETS, Namespace.SYSTEM)) {
+            ResourceKey key = secret.key();
+            if ((key.equals(GatewayCertificates.AUTHORITY)
+                            || GatewayCertificates.memberOf(key).isPresent())
+                    && newer.state()
+                            .get(key)
+                            .filter(later -> later.created().equals(secret.created()))
+                            .isEmpty()) {
+                next =
+                        next.apply(
+                                        new StoreCommand.Transact(
+                                                List.of(Write.delete(key, secret.revision()))))
+                                .next();
+            }
+        }
+        return next;
     }
 
     /** Returns the public keys of the registered agents, with the names of their Secrets. */

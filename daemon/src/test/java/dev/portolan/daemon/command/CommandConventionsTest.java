@@ -33,6 +33,7 @@ class CommandConventionsTest {
                         "demo",
                         "dns",
                         "volume-agent",
+                        "gateway-agent",
                         "completion",
                         "completion kubectl",
                         "help");

@@ -7,6 +7,7 @@ import dev.portolan.discovery.table.PackedRecordReader;
 import dev.portolan.discovery.table.PackedRecordWriter;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Revision;
+import dev.portolan.model.service.AllowedCallers;
 import dev.portolan.model.service.ExportConflicts;
 import dev.portolan.model.service.ExportedMetadata;
 import dev.portolan.model.service.MemberService;
@@ -151,7 +152,8 @@ record MemberServiceReport(
                         drained,
                         ExportedMetadata.NONE,
                         TrafficSettings.DEFAULT,
-                        false));
+                        false,
+                        AllowedCallers.ALL));
     }
 
     /** Encodes all fields except the cluster, which the enclosing record stores. */

@@ -45,6 +45,12 @@ public final class AgentObjects {
     /** An {@link dev.portolan.model.cluster.AgentStatus} as JSON. */
     public static final String STATUS_KEY = "agent.json";
 
+    /**
+     * A {@link dev.portolan.model.cluster.GatewayStatus} as JSON, which the gateway adds to the
+     * report.
+     */
+    public static final String GATEWAY_KEY = "gateway.json";
+
     /** A JSON list of {@link LatencyPeer}. */
     public static final String PEERS_KEY = "peers.json";
 

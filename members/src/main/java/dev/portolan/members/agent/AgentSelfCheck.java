@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Publishes the agent's probe address, and whether {@code clusterset.local} resolves from its pod.
@@ -55,7 +56,8 @@ public final class AgentSelfCheck {
             var status =
                     new AgentStatus(
                             new Gateway(nodeAddress, api.readNodePort()),
-                            dnsError(vertx, new DnsClientOptions()));
+                            dnsError(vertx, new DnsClientOptions()),
+                            Optional.empty());
             api.writeStatus(status);
             failures.succeeded();
             return status.dnsError().isEmpty();

@@ -8,6 +8,7 @@ import dev.portolan.members.connect.MemberApi;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.cluster.AgentStatus;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.GatewayStatus;
 import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -97,14 +98,20 @@ public final class KubernetesAgentApi implements MemberAgentApi {
         apply("api/v1", AgentObjects.REPORT, object, FIELD_MANAGER);
     }
 
-    /**
-     * Writes the status under a separate field manager, so that the apply does not remove the probe
-     * results.
-     */
     void writeStatus(AgentStatus status) {
+        writeKey(AgentObjects.STATUS_KEY, status, "-status");
+    }
+
+    /** Adds the managed gateway's status to the report. */
+    public void writeGatewayStatus(GatewayStatus status) {
+        writeKey(AgentObjects.GATEWAY_KEY, status, "-gateway");
+    }
+
+    /** Each key has a field manager of its own, so that its apply does not remove the others. */
+    private void writeKey(String key, Object value, String managerSuffix) {
         ObjectNode object = ObjectSkeleton.of("v1", "ConfigMap", AgentObjects.REPORT);
-        object.withObject("/data").put(AgentObjects.STATUS_KEY, Json.tree(status).toString());
-        apply("api/v1", AgentObjects.REPORT, object, FIELD_MANAGER + "-status");
+        object.withObject("/data").put(key, Json.tree(value).toString());
+        apply("api/v1", AgentObjects.REPORT, object, FIELD_MANAGER + managerSuffix);
     }
 
     /** Reads the node port of the agent's Service; 0 if it has none. */

@@ -7,6 +7,7 @@ import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.members.agent.AgentReport;
 import dev.portolan.model.cluster.AgentStatus;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.GatewayStatus;
 import dev.portolan.model.cluster.LatencySample;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -48,10 +49,15 @@ final class AgentReportReader {
             for (JsonNode entry : entries(configMap, AgentObjects.UNREACHABLE_KEY)) {
                 unreachable.add(Json.read(entry, ClusterName.class));
             }
+            Optional<GatewayStatus> gateway =
+                    configMap
+                            .optionalText("data", AgentObjects.GATEWAY_KEY)
+                            .map(json -> Document.parse(json).read(GatewayStatus.class));
             Optional<AgentStatus> agent =
                     configMap
                             .optionalText("data", AgentObjects.STATUS_KEY)
-                            .map(json -> Document.parse(json).read(AgentStatus.class));
+                            .map(json -> Document.parse(json).read(AgentStatus.class))
+                            .map(status -> status.withGateway(gateway));
             return new Result(new AgentReport(samples, unreachable, agent), problem);
         } catch (JsonProcessingException | RuntimeException e) {
             return new Result(

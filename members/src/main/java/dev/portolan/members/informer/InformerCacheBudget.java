@@ -1,5 +1,6 @@
 package dev.portolan.members.informer;
 
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -62,22 +63,44 @@ public final class InformerCacheBudget {
      */
     public synchronized Admission tryReplace(
             ResourceKey key, @Nullable Document before, @Nullable Document after) {
-        long growthBytes = bytes(key, after) - bytes(key, before);
+        Account from = accountOf(key, before);
+        Account to = accountOf(key, after);
+        if (from.equals(to)) {
+            return charge(to, bytes(key, after) - bytes(key, before));
+        }
+        Admission admission = charge(to, bytes(key, after));
+        return admission == Admission.ACCEPTED ? charge(from, -bytes(key, before)) : admission;
+    }
+
+    /**
+     * A gateway's objects count for the namespace that exports, so that no tenant fills the share
+     * of {@code portolan-system}.
+     */
+    private static Account accountOf(ResourceKey key, @Nullable Document object) {
+        String exporter =
+                object != null && key.namespace().equals(Namespace.SYSTEM)
+                        ? object.text("metadata", "annotations", ManagedMetadata.DESTINATION)
+                                .split("/", 2)[0]
+                        : "";
+        return new Account(
+                exporter.isEmpty() ? key.namespace() : Namespace.of(exporter), key.type());
+    }
+
+    private Admission charge(Account account, long growthBytes) {
         if (growthBytes == 0) {
             return Admission.ACCEPTED;
         }
-        var account = new Account(key.namespace(), key.type());
+        Namespace namespace = account.namespace();
         if (growthBytes > 0 && exceedsShare(account, growthBytes)) {
-            bytesAtTruncation.merge(key.namespace(), bytesOf(key.namespace()), Math::max);
+            bytesAtTruncation.merge(namespace, bytesOf(namespace), Math::max);
             return Admission.NAMESPACE_FULL;
         }
         if (usedBytes + growthBytes > maxBytes) {
             return Admission.MEMBER_FULL;
         }
         usedBytes += growthBytes;
-        fleetUsage.update(
-                key.namespace(), bytesOf(key.namespace()), bytesOf(key.namespace()) + growthBytes);
-        bytesByNamespace.merge(key.namespace(), growthBytes, InformerCacheBudget::sumUnlessZero);
+        fleetUsage.update(namespace, bytesOf(namespace), bytesOf(namespace) + growthBytes);
+        bytesByNamespace.merge(namespace, growthBytes, InformerCacheBudget::sumUnlessZero);
         bytesByType.merge(account, growthBytes, InformerCacheBudget::sumUnlessZero);
         return Admission.ACCEPTED;
     }

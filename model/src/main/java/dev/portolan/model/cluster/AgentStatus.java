@@ -1,5 +1,9 @@
 package dev.portolan.model.cluster;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
+import java.util.Optional;
+
 /**
  * The status that the Portolan agent in a member cluster reports ({@code
  * MemberCluster.status.agent}).
@@ -7,8 +11,11 @@ package dev.portolan.model.cluster;
  * @param probe the address at which the agent answers other members' latency probes
  * @param dnsError the reason why {@code clusterset.local} does not resolve in the agent's pod;
  *     empty if it resolves
+ * @param gateway the report of the managed gateway, once that has started
  */
-public record AgentStatus(Gateway probe, String dnsError) {
+@RecordBuilder
+public record AgentStatus(Gateway probe, String dnsError, Optional<GatewayStatus> gateway)
+        implements AgentStatusBuilder.With {
     private static final int MAX_ERROR_LENGTH = 512;
 
     public AgentStatus {

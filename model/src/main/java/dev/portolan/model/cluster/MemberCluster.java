@@ -58,6 +58,7 @@ public record MemberCluster(
      *     if the member has no volume agent on its nodes
      * @param suspend whether writes and deletes of the member's copies are held back
      * @param nodeGroups the nodes that the member's node autoscaler may add
+     * @param managedGateway present if Portolan runs a gateway in the member
      */
     public record Spec(
             String endpoint,
@@ -75,7 +76,8 @@ public record MemberCluster(
             ConnectionMode mode,
             String volumeGateImage,
             boolean suspend,
-            List<NodeGroup> nodeGroups) {
+            List<NodeGroup> nodeGroups,
+            Optional<ManagedGateway> managedGateway) {
         public Spec {
             nodeGroups = List.copyOf(nodeGroups);
             if (nodeGroups.size() > NodeGroup.MAX_GROUPS) {
@@ -289,6 +291,31 @@ public record MemberCluster(
         return name.equals(other.name)
                 || (!spec.podNetwork().isEmpty()
                         && spec.podNetwork().equals(other.spec.podNetwork()));
+    }
+
+    /** Returns the report of the managed gateway, if the member has one that has started. */
+    public Optional<GatewayStatus> gatewayStatus() {
+        return spec.managedGateway().flatMap(_ -> status.agent()).flatMap(AgentStatus::gateway);
+    }
+
+    /**
+     * Returns each {@code HOST:PORT} of the managed gateway; empty if it takes no calls, as behind
+     * NAT.
+     */
+    public List<String> managedGatewayAddresses() {
+        return spec.managedGateway()
+                .map(ManagedGateway::address)
+                .filter(address -> !address.isEmpty() && gatewayStatus().isPresent())
+                .map(List::of)
+                .or(() -> gatewayStatus().map(GatewayStatus::addresses))
+                .orElse(List.of());
+    }
+
+    /** Returns true if this member calls another through the managed gateways of both. */
+    public boolean hasGatewayRouteTo(MemberCluster other) {
+        return !name.equals(other.name)
+                && spec.managedGateway().isPresent()
+                && !other.managedGatewayAddresses().isEmpty();
     }
 
     /** Returns true if the member has the taint {@link Taint#DRAINED}. */

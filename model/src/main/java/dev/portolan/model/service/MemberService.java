@@ -62,9 +62,11 @@ public record MemberService(Namespace namespace, Spec spec) {
             boolean drained,
             ExportedMetadata exportedMetadata,
             TrafficSettings traffic,
-            boolean externalName)
+            boolean externalName,
+            AllowedCallers allowedCallers)
             implements MemberServiceSpecBuilder.With {
         public Spec {
+            allowedCallers = allowedCallers == null ? AllowedCallers.ALL : allowedCallers;
             traffic = traffic == null ? TrafficSettings.DEFAULT : traffic;
             ports = List.copyOf(ports);
             clusterIps = List.copyOf(clusterIps);
@@ -96,7 +98,8 @@ public record MemberService(Namespace namespace, Spec spec) {
                     false,
                     ExportedMetadata.NONE,
                     TrafficSettings.DEFAULT,
-                    false);
+                    false,
+                    AllowedCallers.ALL);
         }
 
         /**
@@ -109,6 +112,21 @@ public record MemberService(Namespace namespace, Spec spec) {
                             || !clusterIps.isEmpty()
                             || !endpoints.isEmpty()
                             || !gatewayAddresses.isEmpty());
+        }
+
+        /** Returns true if pods of a member may call this export. */
+        public boolean admits(ClusterName member) {
+            return member.equals(cluster)
+                    || allowedCallers.members().isEmpty()
+                    || allowedCallers.members().contains(member.value());
+        }
+
+        /** Returns the service's ports with the numbers that one endpoint listens on. */
+        public List<ServicePort> portsOf(ServiceEndpoint endpoint) {
+            if (targetPorts.isEmpty()) {
+                return ports;
+            }
+            return endpoint.ports().isEmpty() ? targetPorts : endpoint.ports();
         }
 
         /** Returns the number of ready endpoints. */

@@ -20,6 +20,11 @@ public record ServicePort(String name, String protocol, int port, String appProt
         this(name, protocol, port, "");
     }
 
+    /** Returns false for a number that only a faulty or hostile member reports. */
+    public boolean hasValidNumber() {
+        return port >= 1 && port <= 65_535;
+    }
+
     public boolean hasSameNumberAndProtocol(ServicePort other) {
         return port == other.port && protocol.equals(other.protocol);
     }

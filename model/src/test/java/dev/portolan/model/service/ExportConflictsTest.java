@@ -228,7 +228,8 @@ class ExportConflictsTest {
                 false,
                 ExportedMetadata.NONE,
                 TrafficSettings.DEFAULT,
-                false);
+                false,
+                AllowedCallers.ALL);
     }
 
     private static MemberService.Spec exportedAt(

@@ -8,7 +8,10 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.members.agent.LatencyPeer;
 import dev.portolan.members.connect.ApiCatalog;
+import dev.portolan.members.gateway.GatewayObjects;
+import dev.portolan.members.gateway.GatewaySecret;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.GatewayStatus;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.collection.PersistentSet;
@@ -24,12 +27,14 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.ServiceRef;
 import dev.portolan.propagation.desired.FederationSnapshot;
+import dev.portolan.propagation.imports.ImportNames;
 import dev.portolan.propagation.imports.ImportPlanner;
 import dev.portolan.propagation.imports.MergedExport;
 import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberInventory;
 import dev.portolan.propagation.observe.MemberView;
 
+import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -40,8 +45,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The objects that Portolan generates for one member: its imports, its agent's list of peers, and
- * its inventory. A changed service costs the imports of its namespace. No I/O; not thread-safe.
+ * The objects that Portolan generates for one member: its imports, its agent's list of peers, its
+ * gateway's Secret, and its inventory. A changed service costs the imports of its namespace. No
+ * I/O; not thread-safe.
  */
 final class DerivedObjects {
     private final ClusterName name;
@@ -82,6 +88,7 @@ final class DerivedObjects {
                 cluster.isServing(),
                 cluster.status().unreachable(),
                 cluster.status().clusterId(),
+                cluster.gatewayStatus().map(GatewayStatus::addresses),
                 LatencyPeer.of(cluster));
     }
 
@@ -89,12 +96,13 @@ final class DerivedObjects {
         return view.inventory().map(MemberInventory::apis).orElse(Set.of());
     }
 
-    /** Returns true if an object is or was part of an import. */
-    static boolean isImport(ResourceKey key, MemberView before, MemberView after) {
+    /** Returns the services of whose imports an object is or was a part. */
+    static Stream<ServiceRef> importsOf(ResourceKey key, MemberView before, MemberView after) {
         return ImportPlanner.TYPES.contains(key.type())
-                && Stream.of(before, after)
-                        .map(view -> view.managedObjects().get(key))
-                        .anyMatch(copy -> copy != null && ManagedMetadata.isImport(copy));
+                ? Stream.of(before, after)
+                        .flatMap(view -> Stream.ofNullable(view.managedObjects().get(key)))
+                        .flatMap(copy -> ImportNames.importedBy(copy).stream())
+                : Stream.empty();
     }
 
     /** Returns the objects for a later state. */
@@ -112,18 +120,23 @@ final class DerivedObjects {
         Map<ClusterName, MemberCluster> members =
                 Maps.transformValues(snapshot.members(), FederationSnapshot.Member::cluster);
         PersistentMap<ServiceRef, MergedExport> exported = snapshot.services().exported();
-        for (Namespace namespace : outdatedNamespaces(snapshot, view)) {
+        var outdated = new ArrayDeque<>(outdatedNamespaces(snapshot, view));
+        Set<Namespace> retried = new HashSet<>();
+        while (!outdated.isEmpty()) {
+            Namespace namespace = outdated.remove();
             var first = new ServiceRef(namespace, "");
             var names = exported.keySet().range(first, ref -> ref.namespace().equals(namespace));
             List<MergedExport> services = names.stream().map(exported::get).toList();
-            Set<ResourceKey> keys =
-                    replace(
-                            importKeys.getOrDefault(namespace, Set.of()),
-                            importPlanner.plan(
-                                    importer, services, members, leader.clock().instant()));
+            Map<ResourceKey, Document> planned =
+                    importPlanner.plan(importer, services, members, leader.clock().instant());
+            importPlanner.releasePorts(importer, namespace, planned).stream()
+                    .filter(retried::add)
+                    .forEach(outdated::add);
+            Set<ResourceKey> keys = replace(importKeys.getOrDefault(namespace, Set.of()), planned);
             importKeys.compute(namespace, (_, _) -> keys.isEmpty() ? null : keys);
         }
         objects = objects.with(AgentObjects.PEERS, peersConfigMap(members.values(), snapshot));
+        objects = objects.updated(GatewayObjects.SECRET, gatewaySecret(members.values(), snapshot));
         inventoryKeys = replace(inventoryKeys, inventoryObjects(snapshot, member, view, catalog));
         lastSnapshot = snapshot;
         lastView = view;
@@ -145,8 +158,8 @@ final class DerivedObjects {
                         lastSnapshot.services().exported(), snapshot.services().exported())
                 .forEach(service -> namespaces.add(service.namespace()));
         PersistentMap.changedKeys(lastView.managedObjects(), view.managedObjects()).stream()
-                .filter(key -> isImport(key, lastView, view))
-                .forEach(key -> namespaces.add(key.namespace()));
+                .flatMap(key -> importsOf(key, lastView, view))
+                .forEach(service -> namespaces.add(service.namespace()));
         if (affectsAll) {
             snapshot.services()
                     .exported()
@@ -218,6 +231,21 @@ final class DerivedObjects {
                 .ifPresent(revocations -> revocations.content().textMap("data").forEach(data::put));
         data.put(AgentObjects.PEERS_KEY, Json.array(peers).toString());
         return ManagedMetadata.stamp(Document.wrap(object), leader.federation());
+    }
+
+    private Optional<Document> gatewaySecret(
+            Collection<MemberCluster> members, FederationSnapshot snapshot) {
+        return GatewaySecret.of(
+                        name,
+                        members,
+                        key -> snapshot.objects().find(key).map(StoredObject::content))
+                .map(secret ->
+                        secret.toSecret()
+                                .edit(root -> {
+                                    root.withObject("/metadata/labels")
+                                            .put(ManagedMetadata.DERIVED, "gateway");
+                                    ManagedMetadata.stampInPlace(root, leader.federation());
+                                }));
     }
 
     private void warn(String reason, String message) {

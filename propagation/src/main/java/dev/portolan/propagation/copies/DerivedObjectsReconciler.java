@@ -6,6 +6,7 @@ import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.members.connect.ApiCatalog;
+import dev.portolan.members.gateway.GatewayCertificates;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -71,6 +72,8 @@ public final class DerivedObjectsReconciler implements Reconciler<ClusterName> {
     private static boolean affectsAllMembers(FederationChange change) {
         return !change.services().isEmpty()
                 || change.objects().contains(AgentObjects.REVOCATIONS)
+                || change.objects().stream()
+                        .anyMatch(key -> GatewayCertificates.memberOf(key).isPresent())
                 || change.members().stream()
                         .anyMatch(member -> change.changes(member, DerivedObjects::fieldsOf))
                 || change.desired().stream().anyMatch(DerivedObjectsReconciler::isInventory);
@@ -91,7 +94,9 @@ public final class DerivedObjectsReconciler implements Reconciler<ClusterName> {
                 || !change.types().isEmpty()
                 || change.objects().stream()
                         .anyMatch(key ->
-                                DerivedObjects.isImport(key, change.before(), change.after()));
+                                DerivedObjects.importsOf(key, change.before(), change.after())
+                                        .findAny()
+                                        .isPresent());
     }
 
     @Override

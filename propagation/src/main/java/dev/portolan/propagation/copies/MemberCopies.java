@@ -164,7 +164,10 @@ final class MemberCopies {
             enqueue.accept(attempt.key());
             return false;
         }
-        return order.tryWrite(attempt.key(), isDelete);
+        // The routes of all tenants share portolan-system, so a delete there could wait without
+        // end.
+        return order.tryWrite(
+                attempt.key(), isDelete && !attempt.key().namespace().equals(Namespace.SYSTEM));
     }
 
     /**

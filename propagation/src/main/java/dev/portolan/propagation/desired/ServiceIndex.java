@@ -81,7 +81,11 @@ final class ServiceIndex {
                 export.map(object ->
                         StoredObjects.parse(object, ExportSettings::of)
                                 .orElse(ExportSettings.NONE));
-        Optional<MergedExport> merged = MergedExport.of(since, reported).stream().findAny();
+        Optional<MergedExport> merged =
+                MergedExport.of(since, reported).stream()
+                        .findAny()
+                        .map(found ->
+                                found.restrictedTo(settings.orElse(ExportSettings.NONE).callers()));
         boolean isExternal =
                 reported.stream().anyMatch(report -> report.service().spec().externalName());
         services =

@@ -2,6 +2,7 @@ package dev.portolan.propagation.imports;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.members.gateway.GatewayObjects;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -51,6 +52,26 @@ public final class DerivedService {
                         imported.resolution().ports().stream()
                                 .map(port -> ImportNames.namedPort(imported, port, port.port()))
                                 .toList()));
+        return object;
+    }
+
+    /**
+     * Builds a Service that leads to the managed gateway. It lies beside the gateway's pods and
+     * selects them, so it follows them without the control cluster.
+     *
+     * @param ports the entries of {@code spec.ports}
+     */
+    static ObjectNode toGateway(MergedExport imported, String destination, List<ObjectNode> ports) {
+        ObjectNode object = ImportNames.asRouteObject(build(imported), destination);
+        object.withObject("/metadata/annotations")
+                .put(
+                        IP_FAMILIES_ANNOTATION,
+                        String.join(",", imported.resolution().traffic().ipFamilies()));
+        object.withObject("/spec/selector").put("app.kubernetes.io/name", GatewayObjects.NAME);
+        object.withObject("/spec")
+                .put("internalTrafficPolicy", "Cluster")
+                .putArray("ports")
+                .addAll(ports);
         return object;
     }
 

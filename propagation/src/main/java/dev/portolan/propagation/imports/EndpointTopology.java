@@ -15,8 +15,7 @@ import java.util.Set;
  */
 final class EndpointTopology {
     private static final String SAME_NODE = "PreferSameNode";
-    private static final Set<String> ZONE_AWARE =
-            Set.of("PreferClose", "PreferSameZone", SAME_NODE);
+    static final Set<String> ZONE_AWARE = Set.of("PreferClose", "PreferSameZone", SAME_NODE);
 
     /** A hint that matches no client. kube-proxy ignores all hints if one endpoint has none. */
     private static final String REMOTE_HINT = "remote.portolan.dev";

@@ -8,6 +8,7 @@ import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.MessageText;
+import dev.portolan.model.service.AllowedCallers;
 import dev.portolan.model.service.ExportConflicts.Conflict;
 import dev.portolan.model.service.ExportedMetadata;
 import dev.portolan.model.service.MemberService;
@@ -106,6 +107,10 @@ public final class ExportConditions {
                             + export.namespace()
                             + " cannot be exported; use another namespace";
             return Condition.of("Valid", false, "SystemNamespace", message, now);
+        }
+        Optional<String> invalidCallers = AllowedCallers.problemIn(export);
+        if (invalidCallers.isPresent()) {
+            return Condition.of("Valid", false, "InvalidCallers", invalidCallers.get(), now);
         }
         if (contributedTo.isPresent() || source.service() == ServiceState.EXPORTABLE) {
             List<String> ignoredMetadata = ExportedMetadata.rejectedEntries(export);

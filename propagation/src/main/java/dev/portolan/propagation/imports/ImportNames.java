@@ -5,11 +5,16 @@ import com.google.common.hash.Hashing;
 
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.service.ServicePort;
 import dev.portolan.model.workload.ServiceRef;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 
 /** The names and labels of the objects that represent an imported service in a member cluster. */
 public final class ImportNames {
@@ -70,6 +75,63 @@ public final class ImportNames {
         metadata.withObject("/labels")
                 .put(ManagedMetadata.DERIVED, "import")
                 .put(SERVICE_NAME, imported.name());
+        return object;
+    }
+
+    /** Returns the service to whose import an object belongs. */
+    public static Optional<ServiceRef> importedBy(Document object) {
+        if (!ManagedMetadata.isImport(object)) {
+            return Optional.empty();
+        }
+        if (!object.namespace().equals(Namespace.SYSTEM)) {
+            return object.optionalText("metadata", "labels", SERVICE_NAME)
+                    .map(name -> new ServiceRef(object.namespace(), name));
+        }
+        String[] parts =
+                object.text("metadata", "annotations", ManagedMetadata.DESTINATION).split("/", -1);
+        return parts.length < 2
+                ? Optional.empty()
+                : Optional.of(new ServiceRef(Namespace.of(parts[0]), parts[1]));
+    }
+
+    /** Returns the import whose virtual IPs a Service provides. */
+    public static Optional<ServiceRef> addressedBy(Document service) {
+        return importedBy(service)
+                .filter(imported ->
+                        imported.namespace().equals(service.namespace())
+                                || service.name()
+                                        .equals(
+                                                routeKey(ResourceType.SERVICES, imported.toString())
+                                                        .name()));
+    }
+
+    /**
+     * Returns 128 bits of a hash, so that no tenant can choose a name that collides with another's.
+     */
+    static String routeId(String destination) {
+        return Hashing.sha256()
+                .hashString(destination, StandardCharsets.UTF_8)
+                .toString()
+                .substring(0, 32);
+    }
+
+    /** Returns the key of a gateway's object for a service or a pod. */
+    static ResourceKey routeKey(ResourceType type, String destination) {
+        return new ResourceKey(type, Namespace.SYSTEM, "route-" + routeId(destination));
+    }
+
+    /**
+     * Replaces an object's metadata by that of a gateway's object. A tenant's labels and
+     * annotations must not reach {@code portolan-system}.
+     */
+    static ObjectNode asRouteObject(ObjectNode object, String destination) {
+        ResourceKey key = routeKey(ResourceType.SERVICES, destination);
+        ObjectNode metadata =
+                object.putObject("metadata")
+                        .put("namespace", key.namespace().name())
+                        .put("name", key.name());
+        metadata.putObject("labels").put(ManagedMetadata.DERIVED, "import");
+        metadata.putObject("annotations").put(ManagedMetadata.DESTINATION, destination);
         return object;
     }
 }

@@ -1,7 +1,6 @@
 package dev.portolan.propagation.imports;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.collect.Maps;
 
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
@@ -16,19 +15,23 @@ import dev.portolan.model.resource.ResourceRanges;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.ServiceRef;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Plans the objects that a member needs for each exported service: a ServiceImport, its
- * EndpointSlices and, unless it is headless, a {@link DerivedService}. No I/O; for one thread.
+ * EndpointSlices and, unless it is headless, a {@link DerivedService}. With a managed gateway, a
+ * {@link GatewayImport} provides the Services. No I/O; for one thread.
  */
 public final class ImportPlanner {
     /** The types of the objects that make up an import. */
@@ -36,6 +39,7 @@ public final class ImportPlanner {
             Set.of(
                     ResourceType.SERVICE_IMPORTS,
                     ResourceType.SERVICES,
+                    ResourceType.CONFIG_MAPS,
                     ResourceType.ENDPOINT_SLICES);
 
     /** The supported API versions of ServiceImport, newest first. */
@@ -53,6 +57,9 @@ public final class ImportPlanner {
     private final long maxBytesPerNamespace;
     private final Consumer<Namespace> onFrozen;
     private final Set<Namespace> frozenNamespaces = new HashSet<>();
+
+    /** Absent until a service uses the managed gateway. */
+    private @Nullable RoutePorts ports;
 
     /**
      * Creates the planner of one member.
@@ -100,12 +107,12 @@ public final class ImportPlanner {
             return Optional.ofNullable(liveObjects.get(service.key(ResourceType.SERVICE_IMPORTS)));
         }
 
-        private Optional<Document> allocatedService(ServiceRef service) {
-            var key =
-                    new ResourceKey(
-                            ResourceType.SERVICES,
-                            service.namespace(),
-                            ImportNames.serviceName(service.name()));
+        private Stream<ResourceKey> liveKeysIn(Namespace namespace) {
+            return ResourceRanges.inNamespace(liveObjects.keySet(), namespace).stream();
+        }
+
+        /** Returns a Service once it has a cluster IP. */
+        Optional<Document> allocatedService(ResourceKey key) {
             return Optional.ofNullable(liveObjects.get(key))
                     .filter(derived -> !DerivedService.clusterIps(derived).isEmpty());
         }
@@ -126,6 +133,7 @@ public final class ImportPlanner {
         long maxBytes = maxBytesPerNamespace / Math.max(MIN_BUDGET_DIVISOR, members.size());
         Map<Namespace, Long> bytes = new HashMap<>();
         Set<Namespace> oversized = new HashSet<>();
+        Map<Namespace, Long> routeBytes = new HashMap<>();
         for (MergedExport service : mergedExports) {
             Namespace namespace = service.service().namespace();
             if (namespace.isSystem()
@@ -133,7 +141,11 @@ public final class ImportPlanner {
                     || oversized.contains(namespace)) {
                 continue;
             }
-            Map<ResourceKey, Document> objects = objectsOf(service, importer, members, now);
+            Optional<GatewayImport> gateway =
+                    planGateway(service, importer, members, routeBytes.getOrDefault(namespace, 0L));
+            gateway.ifPresent(routes -> routeBytes.merge(namespace, routes.bytes(), Long::sum));
+            Map<ResourceKey, Document> objects =
+                    objectsOf(service, gateway, importer, members, now);
             derived.putAll(objects);
             long addedBytes = objects.values().stream().mapToLong(Document::treeBytes).sum();
             if (bytes.merge(namespace, addedBytes, Long::sum) > maxBytes) {
@@ -147,19 +159,46 @@ public final class ImportPlanner {
     }
 
     /**
+     * Frees the gateway's ports that a namespace no longer needs, and returns the namespaces that
+     * have waited for one.
+     */
+    public Set<Namespace> releasePorts(
+            Importer importer, Namespace namespace, Map<ResourceKey, Document> planned) {
+        return ports == null ? Set.of() : ports.release(namespace, planned, importer.liveObjects());
+    }
+
+    private Optional<GatewayImport> planGateway(
+            MergedExport service,
+            Importer importer,
+            Map<ClusterName, MemberCluster> members,
+            long namespaceBytes) {
+        if (!GatewayImport.appliesTo(service, importer)) {
+            return Optional.empty();
+        }
+        if (ports == null) {
+            ports = new RoutePorts(importer.liveObjects());
+        }
+        return Optional.of(new GatewayImport(service, importer, members, ports, namespaceBytes));
+    }
+
+    /**
      * Replaces a namespace's planned imports with the member's existing ones, so that they are
      * neither updated nor deleted.
      */
     private void freeze(
             Namespace namespace, Importer importer, Map<ResourceKey, Document> derived) {
-        derived.keySet().removeIf(key -> key.namespace().equals(namespace));
-        derived.putAll(
-                Maps.filterValues(
-                        Maps.toMap(
-                                ResourceRanges.inNamespace(
-                                        importer.liveObjects().keySet(), namespace),
-                                key -> Objects.requireNonNull(importer.liveObjects().get(key))),
-                        ManagedMetadata::isImport));
+        Predicate<Document> belongs =
+                object ->
+                        ImportNames.importedBy(object)
+                                .filter(service -> service.namespace().equals(namespace))
+                                .isPresent();
+        derived.values().removeIf(belongs);
+        for (ResourceKey key :
+                Stream.of(namespace, Namespace.SYSTEM).flatMap(importer::liveKeysIn).toList()) {
+            Optional.ofNullable(importer.liveObjects().get(key))
+                    .filter(belongs)
+                    .ifPresent(live -> derived.put(key, live));
+        }
         if (!frozenNamespaces.contains(namespace)) {
             onFrozen.accept(namespace);
         }
@@ -167,24 +206,50 @@ public final class ImportPlanner {
 
     private Map<ResourceKey, Document> objectsOf(
             MergedExport service,
+            Optional<GatewayImport> gateway,
             Importer importer,
             Map<ClusterName, MemberCluster> members,
             Instant now) {
         Map<ResourceKey, Document> derived = new HashMap<>();
-        var slices = new ImportedSlices(service, importer.member(), members);
+        var slices =
+                new ImportedSlices(
+                        service,
+                        importer.member(),
+                        members,
+                        gateway.map(GatewayImport::proxiedPods).orElse(Map.of()));
         for (ObjectNode slice : slices.build()) {
+            gateway.flatMap(routes -> routes.bypass(slice))
+                    .ifPresent(copy -> put(derived, ResourceType.ENDPOINT_SLICES, copy));
             addOwner(slice, importer, service.service());
             put(derived, ResourceType.ENDPOINT_SLICES, slice);
         }
-        if (!service.headless()) {
+        if (gateway.isPresent()) {
+            gateway.get()
+                    .configMap()
+                    .ifPresent(object -> put(derived, ResourceType.CONFIG_MAPS, object));
+            gateway.get().services().forEach(object -> put(derived, ResourceType.SERVICES, object));
+        } else if (!service.headless()) {
             put(derived, ResourceType.SERVICES, DerivedService.build(service));
         }
+        ServiceRef name = service.service();
+        ResourceKey addressKey =
+                gateway.isPresent()
+                        ? ImportNames.routeKey(ResourceType.SERVICES, name.toString())
+                        : new ResourceKey(
+                                ResourceType.SERVICES,
+                                name.namespace(),
+                                ImportNames.serviceName(name.name()));
+        List<ClusterName> peers = gateway.map(GatewayImport::peers).orElse(List.of());
         var state =
                 new ImportState(
                         service,
                         importer.serviceImport(service.service()),
-                        importer.allocatedService(service.service()),
-                        slices.unroutable());
+                        importer.allocatedService(addressKey),
+                        importer.member().name(),
+                        slices.unroutable().stream()
+                                .filter(member -> !peers.contains(member))
+                                .toList(),
+                        gateway.filter(GatewayImport::isIncomplete).isPresent());
         importer.importVersion()
                 .flatMap(version -> state.serviceImport(version, now))
                 .ifPresent(object -> put(derived, ResourceType.SERVICE_IMPORTS, object));

@@ -54,16 +54,28 @@ final class ImportRoutes {
                 .orElse(Set.of());
     }
 
+    /** Returns the rank of an exporter, from 0 for the best. */
+    @SuppressWarnings("EnumOrdinal") // The constants are declared in this order.
+    static int priorityOf(
+            MemberCluster importer,
+            MemberService.Spec exporter,
+            Map<ClusterName, MemberCluster> members) {
+        return qualityOf(importer, exporter, members).ordinal();
+    }
+
     private static RouteQuality qualityOf(
             MemberCluster importer,
             MemberService.Spec service,
             Map<ClusterName, MemberCluster> members) {
         ClusterName exporter = service.cluster();
-        if (!exporter.equals(importer.name())
+        MemberCluster member = members.get(exporter);
+        // A managed gateway checks its own path, which the agent's probes do not take.
+        boolean isProbed = member == null || !importer.hasGatewayRouteTo(member);
+        if (isProbed
+                && !exporter.equals(importer.name())
                 && importer.status().unreachable().contains(exporter)) {
             return RouteQuality.UNREACHABLE;
         }
-        MemberCluster member = members.get(exporter);
         if (member == null || !member.isServing()) {
             return RouteQuality.NOT_SERVING;
         }

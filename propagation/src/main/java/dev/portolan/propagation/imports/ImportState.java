@@ -7,6 +7,7 @@ import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.MessageText;
+import dev.portolan.model.service.MemberService;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -18,13 +19,16 @@ import java.util.Optional;
  *
  * @param existing the ServiceImport that the member has
  * @param derivedService the derived Service, once it has a cluster IP
- * @param unroutable exporters with neither a gateway nor the member's pod network
+ * @param unroutable the exporters that the member cannot or may not call
+ * @param gatewayFull whether the managed gateway has no room for the service
  */
 record ImportState(
         MergedExport service,
         Optional<Document> existing,
         Optional<Document> derivedService,
-        List<ClusterName> unroutable) {
+        ClusterName member,
+        List<ClusterName> unroutable,
+        boolean gatewayFull) {
     private static final String READY = "Ready";
 
     /**
@@ -32,7 +36,7 @@ record ImportState(
      * no client sees it without one.
      */
     Optional<ObjectNode> serviceImport(String apiVersion, Instant now) {
-        if (awaitsAddress() && existing.isEmpty()) {
+        if (awaitsAddress() && existing.isEmpty() && !gatewayFull) {
             return Optional.empty();
         }
         ObjectNode object =
@@ -79,25 +83,51 @@ record ImportState(
     }
 
     private Condition readyCondition(Instant since) {
-        if (awaitsAddress()) {
-            String name = ImportNames.serviceName(service.service().name());
+        if (gatewayFull) {
             return Condition.of(
-                    READY, false, "Pending", "Service " + name + " has no cluster IP yet", since);
+                    READY,
+                    false,
+                    "GatewayFull",
+                    "the routes of this service or namespace exceed the managed gateway's limits,"
+                            + " so calls are refused; export fewer ports or headless pods",
+                    since);
+        }
+        if (awaitsAddress()) {
+
+            return Condition.of(
+                    READY, false, "Pending", "the import's Service has no cluster IP yet", since);
         }
         if (!service.headless() && ips().isEmpty()) {
             String message =
                     "this cluster has no service network for " + MessageText.list(families());
             return Condition.of(READY, false, "IPFamilyNotSupported", message, since);
         }
+
         if (unroutable.isEmpty()) {
             return Condition.of(READY, true, READY, "the service is imported", since);
         }
         boolean usable = unroutable.size() < service.exporters().size();
+        List<ClusterName> refusing =
+                service.exporters().stream()
+                        .filter(exporter -> !exporter.admits(member))
+                        .map(MemberService.Spec::cluster)
+                        .toList();
+        if (refusing.containsAll(unroutable)) {
+            return Condition.of(
+                    READY,
+                    usable,
+                    usable ? READY : "NotAllowed",
+                    "portolan.dev/allowed-members of the export in "
+                            + MessageText.list(refusing)
+                            + " does not name "
+                            + member,
+                    since);
+        }
         String message =
                 "there is no route to the endpoints in "
                         + MessageText.list(unroutable)
-                        + ": give the members the same spec.podNetwork, or give the Service a load"
-                        + " balancer";
+                        + ": give the members the same spec.podNetwork, or managed gateways with an"
+                        + " address, or give the Service a load balancer";
         return Condition.of(READY, usable, usable ? READY : "NoRoute", message, since);
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.net.HostPort;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.service.ServiceEndpoint;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Builds the EndpointSlices of one imported service in one member cluster (KEP-1645, <i>Tracking
@@ -33,15 +35,25 @@ final class ImportedSlices {
     private final Map<ClusterName, MemberCluster> members;
     private final EndpointTopology topology;
 
+    /**
+     * For a headless service, the pods of other members with their addresses at the managed
+     * gateway.
+     */
+    private final Map<ClusterName, List<ServiceEndpoint>> proxiedPods;
+
     ImportedSlices(
-            MergedExport service, MemberCluster importer, Map<ClusterName, MemberCluster> members) {
+            MergedExport service,
+            MemberCluster importer,
+            Map<ClusterName, MemberCluster> members,
+            Map<ClusterName, List<ServiceEndpoint>> proxiedPods) {
+        this.proxiedPods = proxiedPods;
         this.service = service;
         this.importer = importer;
         this.members = members;
         this.topology = new EndpointTopology(service, importer, members);
     }
 
-    /** Returns the exporters that have neither a gateway nor the importer's pod network. */
+    /** Returns the exporters to which the slices cannot or may not lead. */
     List<ClusterName> unroutable() {
         return service.exporters().stream()
                 .filter(exporter -> !isRoutable(exporter))
@@ -106,18 +118,32 @@ final class ImportedSlices {
         return slices;
     }
 
+    /** Returns the ready addresses to which the slices of an exporter lead for one of its ports. */
+    Stream<HostPort> readyAddresses(MemberService.Spec exporter, ServicePort port) {
+        return targets(exporter).stream()
+                .filter(ServiceEndpoint::ready)
+                .flatMap(endpoint ->
+                        port
+                                .findSameName(listeningPorts(exporter, endpoint))
+                                .filter(ServicePort::hasValidNumber)
+                                .map(target -> new HostPort(endpoint.address(), target.port()))
+                                .stream());
+    }
+
     private boolean isRoutable(MemberService.Spec exporter) {
-        return isDirect(exporter) || !exporter.gatewayAddresses().isEmpty();
+        return exporter.admits(importer.name())
+                && (isDirect(exporter) || !exporter.gatewayAddresses().isEmpty());
     }
 
     private boolean isDirect(MemberService.Spec exporter) {
         MemberCluster member = members.get(exporter.cluster());
-        return member != null && importer.sharesPodNetworkWith(member);
+        return proxiedPods.containsKey(exporter.cluster())
+                || (member != null && importer.sharesPodNetworkWith(member));
     }
 
     private List<ServiceEndpoint> targets(MemberService.Spec exporter) {
         if (isDirect(exporter)) {
-            return exporter.endpoints();
+            return proxiedPods.getOrDefault(exporter.cluster(), exporter.endpoints());
         }
         boolean anyReady = exporter.readyEndpoints() > 0;
         return exporter.gatewayAddresses().stream()
@@ -127,10 +153,7 @@ final class ImportedSlices {
 
     private List<ServicePort> listeningPorts(
             MemberService.Spec exporter, ServiceEndpoint endpoint) {
-        if (!isDirect(exporter) || exporter.targetPorts().isEmpty()) {
-            return exporter.ports();
-        }
-        return endpoint.ports().isEmpty() ? exporter.targetPorts() : endpoint.ports();
+        return isDirect(exporter) ? exporter.portsOf(endpoint) : exporter.ports();
     }
 
     private List<ServicePort> slicePorts(

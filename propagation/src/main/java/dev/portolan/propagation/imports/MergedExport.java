@@ -2,6 +2,7 @@ package dev.portolan.propagation.imports;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Revision;
+import dev.portolan.model.service.AllowedCallers;
 import dev.portolan.model.service.ExportConflicts;
 import dev.portolan.model.service.ExportConflicts.Export;
 import dev.portolan.model.service.MemberService;
@@ -74,6 +75,22 @@ public record MergedExport(
         Instant exportedSince =
                 Collections.min(exports, Comparator.comparing(Export::since)).since();
         return new MergedExport(service, exportedSince, resolution, exporters);
+    }
+
+    /**
+     * Applies a federation-wide export's list at once, because the members' reports show it only
+     * later.
+     */
+    public MergedExport restrictedTo(AllowedCallers callers) {
+        return new MergedExport(
+                service,
+                since,
+                resolution,
+                exporters.stream()
+                        .map(exporter ->
+                                exporter.withAllowedCallers(
+                                        exporter.allowedCallers().intersect(callers)))
+                        .toList());
     }
 
     public boolean headless() {

@@ -11,6 +11,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.MessageText;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.PodRequest;
 import dev.portolan.model.workload.RolloutHistory;
@@ -45,6 +46,11 @@ final class CachedFields {
             return TERMINAL_PHASES.contains(object.text("status", "phase"))
                     ? Optional.empty()
                     : Optional.of(reducePod(object));
+        }
+        if (type.equals(ResourceType.ENDPOINT_SLICES)
+                && object.namespace().equals(Namespace.SYSTEM)
+                && object.has("metadata", "ownerReferences")) {
+            return Optional.empty(); // Kubernetes makes one for each route of a gateway.
         }
         if (type.equals(ResourceType.EVENTS)) {
             return Optional.of(reduceEvent(object));

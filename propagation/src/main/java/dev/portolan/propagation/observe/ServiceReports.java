@@ -46,12 +46,13 @@ final class ServiceReports {
 
     /** Returns the services whose report reads an object. */
     static Stream<ServiceRef> readersOf(ResourceKey key, Document object) {
-        Optional<String> imported =
-                object.optionalText("metadata", "labels", ImportNames.SERVICE_NAME);
+        if (key.type().equals(ResourceType.SERVICES) && ManagedMetadata.isImport(object)) {
+            return ImportNames.addressedBy(object).stream();
+        }
         Stream<String> names = Stream.empty();
         if (key.type().equals(ResourceType.SERVICES)
                 || key.type().equals(ResourceType.SERVICE_EXPORTS)) {
-            names = Stream.concat(Stream.of(key.name()), imported.stream());
+            names = Stream.of(key.name());
         } else if (key.type().equals(ResourceType.ENDPOINT_SLICES)) {
             names =
                     object
@@ -136,7 +137,8 @@ final class ServiceReports {
                         settings.isDrained(member),
                         settings.metadata(),
                         service.read(TrafficSettings.class, "spec"),
-                        service.text("spec", "type").equals("ExternalName")));
+                        service.text("spec", "type").equals("ExternalName"),
+                        settings.callers()));
     }
 
     private static MemberService importOnly(ClusterName member, ServiceRef ref, List<String> ips) {
@@ -204,12 +206,8 @@ final class ServiceReports {
     private static Map<ServiceRef, List<String>> importIps(MemberSnapshot snapshot) {
         Map<ServiceRef, List<String>> ips = new HashMap<>();
         for (Document service : snapshot.all(ResourceType.SERVICES)) {
-            String imported = service.labels().getOrDefault(ImportNames.SERVICE_NAME, "");
-            if (service.labels().containsKey(ManagedMetadata.DERIVED) && !imported.isEmpty()) {
-                ips.put(
-                        new ServiceRef(service.namespace(), imported),
-                        DerivedService.importIps(service));
-            }
+            ImportNames.addressedBy(service)
+                    .ifPresent(imported -> ips.put(imported, DerivedService.importIps(service)));
         }
         return ips;
     }

@@ -3,6 +3,7 @@ package dev.portolan.propagation.report;
 import dev.portolan.members.agent.AgentReport;
 import dev.portolan.members.health.AgentHealth;
 import dev.portolan.members.health.MemberHealth;
+import dev.portolan.model.cluster.AgentStatus;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.WorkloadAdoption;
@@ -131,9 +132,7 @@ final class MemberClusterStatusBuilder {
                 unreachable(before, view),
                 before.clusterId(),
                 before.endpoint(),
-                view.health().agent().reason() == AgentHealth.Reason.NoAgent
-                        ? Optional.empty()
-                        : view.agentReport().agent().or(before::agent),
+                agent(MemberCluster.read(stored), view),
                 inventory.map(MemberInventory::nodePools).orElse(before.nodePools()),
                 view.observed()
                         ? Optional.of(firstAdoptable(view))
@@ -143,6 +142,26 @@ final class MemberClusterStatusBuilder {
                         : before.adoptable(),
                 AppliedTypes.next(before, view, placedTypes),
                 volumeClaims(before, view));
+    }
+
+    /**
+     * A managed gateway keeps its last report, because the routes to and from it must not depend on
+     * the agent.
+     */
+    private static Optional<AgentStatus> agent(MemberCluster member, MemberView view) {
+        if (view.health().agent().reason() == AgentHealth.Reason.NoAgent
+                && member.gatewayStatus().isEmpty()) {
+            return Optional.empty();
+        }
+        return view.agentReport()
+                .agent()
+                .or(member.status()::agent)
+                .map(agent ->
+                        agent.withGateway(
+                                member.spec()
+                                        .managedGateway()
+                                        .flatMap(_ -> agent.gateway())
+                                        .or(member::gatewayStatus)));
     }
 
     /** Only a complete list from a Ready member shows that a claim is gone. */

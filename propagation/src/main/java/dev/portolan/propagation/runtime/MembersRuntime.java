@@ -11,6 +11,7 @@ import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.MemberConnectionRegistry;
 import dev.portolan.members.connect.TokenRenewal;
+import dev.portolan.members.gateway.GatewayCertificates;
 import dev.portolan.members.health.ClusterIdentities;
 import dev.portolan.members.inventory.ClusterProfilePublisher;
 import dev.portolan.members.pull.AgentTunnels;
@@ -263,9 +264,10 @@ public final class MembersRuntime implements AutoCloseable {
         contexts.keySet().retainAll(leadership.leaderTerm().stream().toList());
     }
 
-    /** Returns the controllers that publish the members' profiles and renew their tokens. */
-    public List<Controller<ResourceKey>> controllers() {
+    /** Returns the controllers that publish the members' profiles and renew their credentials. */
+    public List<Controller<?>> controllers() {
         return List.of(
+                GatewayCertificates.of(store, clock),
                 ClusterProfilePublisher.of(store, events, options, clock),
                 TokenRenewal.of(store, connections, events, clock));
     }

@@ -5,6 +5,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.Revision;
+import dev.portolan.model.service.AllowedCallers;
 import dev.portolan.model.service.ExportedMetadata;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.service.ServiceEndpoint;
@@ -33,6 +34,7 @@ final class ExportFixture {
     private ExportedMetadata metadata = ExportedMetadata.NONE;
     private TrafficSettings traffic = TrafficSettings.DEFAULT;
     private boolean hasGateways = true;
+    private AllowedCallers callers = AllowedCallers.ALL;
 
     /**
      * Adds a member, which is Ready unless {@code status} sets conditions.
@@ -117,7 +119,8 @@ final class ExportFixture {
                         false,
                         metadata,
                         traffic,
-                        false);
+                        false,
+                        callers);
         services.add(
                 new MergedExport.ReportedService(
                         new Revision(services.size() + 1),
@@ -128,6 +131,12 @@ final class ExportFixture {
     /** Sets the routing fields of the exporters that are added next. */
     ExportFixture withTrafficSettings(String policy, String distribution, String... families) {
         traffic = new TrafficSettings(List.of(families), policy, distribution);
+        return this;
+    }
+
+    /** Restricts the exporters that are added next. */
+    ExportFixture withCallers(AllowedCallers allowed) {
+        callers = allowed;
         return this;
     }
 

@@ -13,6 +13,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.service.AllowedCallers;
 import dev.portolan.model.service.ExportedMetadata;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.service.ServiceEndpoint;
@@ -57,7 +58,9 @@ class ServiceReportsTest {
 
     @Test
     void mergesEndpointSlicesOfService() {
-        exports.put(WEB, new ExportSettings("gateways", "lon", ExportedMetadata.NONE));
+        exports.put(
+                WEB,
+                new ExportSettings("gateways", "lon", ExportedMetadata.NONE, AllowedCallers.ALL));
         putService("web", "'clusterIP': '10.0.0.1', 'ports': [{'port': 80}]", "");
         putSlice("web-2", "{'addresses': ['10.1.0.2'], 'conditions': {'ready': false}}");
         putSlice("web-1", "{'addresses': ['10.1.0.1'], 'hostname': 'web-0'}");

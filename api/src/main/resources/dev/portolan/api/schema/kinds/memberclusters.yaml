@@ -116,6 +116,12 @@ spec:
                   x-kubernetes-list-type: set
                   items: {type: string}
                 suspend: {type: boolean, description: "Whether to hold back all writes and deletes of copies in this cluster, and to place no new replicas there. Service imports and fencing continue."}
+                managedGateway:
+                  type: object
+                  description: Present if Portolan runs a gateway in this cluster. `portolan join --gateway managed` sets it.
+                  properties:
+                    image: {type: string, description: The image of HAProxy that the next join installs.}
+                    address: {type: string, description: "HOST:PORT at which other members reach the gateway, in place of its load balancer's addresses."}
                 podNetwork: {type: string, description: The name of the pod network. Clusters with the same value reach each other's pods without a gateway.}
                 volumeGateImage: {type: string, description: "The image of the init container that fences protected workloads. `portolan join --volumes` sets it once. A change restarts those workloads."}
             status:
@@ -153,6 +159,13 @@ spec:
                         address: {type: string, description: An IP address.}
                         port: {type: integer, format: int32, description: An HTTP port.}
                     dnsError: {type: string, description: The reason why clusterset.local does not resolve in the agent's pod; absent if it resolves.}
+                    gateway:
+                      type: object
+                      description: The report of the managed gateway.
+                      properties:
+                        addresses: {type: array, items: {type: string}, description: "Each HOST:PORT of its load balancer."}
+                        unreachable: {type: array, items: {type: string}, description: The members whose gateways fail its health checks.}
+                        error: {type: string, description: The reason why it does not run the newest configuration; absent if it does.}
                 kubernetesVersion: {type: string, description: The version that the cluster's API server reports.}
                 apis:
                   type: array

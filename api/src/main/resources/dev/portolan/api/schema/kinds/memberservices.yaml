@@ -78,6 +78,12 @@ spec:
                 sessionAffinitySeconds: {type: integer, format: int32, minimum: 1, maximum: 86400, description: The timeout of ClientIP session affinity. Absent without affinity.}
                 exportedAt: {type: string, format: date-time, description: The creation time of the member's own ServiceExport.}
                 servingSince: {type: string, format: date-time, description: The time since which the Service has had ready endpoints.}
+                allowedCallers:
+                  type: object
+                  description: The callers that the export admits. An absent list admits all.
+                  properties:
+                    members: {type: array, items: {type: string}, description: The other members that may call.}
+                    namespaces: {type: array, items: {type: string}, description: The namespaces whose pods may call.}
                 drained: {type: boolean, description: Whether new clients go to other members whenever possible.}
                 exportedMetadata:
                   type: object

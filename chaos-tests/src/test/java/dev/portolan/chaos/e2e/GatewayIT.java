@@ -1,0 +1,371 @@
+package dev.portolan.chaos.e2e;
+
+import static dev.portolan.chaos.e2e.LabFederation.eventually;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.portolan.model.fixture.LabLayout;
+
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import java.nio.file.Files;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Tests managed gateways on the lab's separate networks; {@code scripts/gateway-story} runs it. The
+ * load balancer of alpha has an address, that of beta a host name, and gamma takes no calls.
+ */
+@EndToEnd
+@Tag("long")
+@Tag("gateways")
+class GatewayIT {
+    private static final String NAMESPACE = "gateways";
+    private static final String DOMAIN = ".gateways.svc.clusterset.local.";
+    private static final String FAILED = "failed";
+    private static final String POD =
+            """
+            apiVersion: v1
+            kind: Pod
+            metadata: {name: %1$s, labels: {app: web}}
+            spec:
+              hostname: %1$s
+              subdomain: pods
+              terminationGracePeriodSeconds: 1
+              containers:
+                - name: main
+                  image: busybox:1
+                  command: [sh, -c, "echo %2$s >/tmp/index.html; httpd -h /tmp -p 8080; exec nc -ll -p 7000 -e cat"]
+            ---
+            """;
+    private static final String EXPORT =
+            """
+            apiVersion: v1
+            kind: Service
+            metadata: {name: %1$s}
+            spec: {%2$s selector: {app: web}, ports: [{name: http, port: 8080}, {name: echo, port: 7000}, {name: udp, port: 7000, protocol: UDP}]}
+            ---
+            apiVersion: multicluster.x-k8s.io/v1beta1
+            kind: ServiceExport
+            metadata: {name: %1$s}
+            ---
+            """;
+
+    private final LabFederation federation;
+    private final LabKubectl alpha;
+    private final LabKubectl beta;
+    private final LabKubectl gamma;
+
+    GatewayIT(LabFederation federation) {
+        this.federation = federation;
+        alpha = federation.member("alpha").in(NAMESPACE);
+        beta = federation.member("beta").in(NAMESPACE);
+        gamma = federation.member("gamma").in(NAMESPACE);
+    }
+
+    @BeforeAll
+    void export() {
+        assumeTrue(
+                Files.exists(LabLayout.clusterDirectory("separate-networks")),
+                "needs scripts/lab up --separate-networks");
+        for (String name : LabFederation.MEMBERS) {
+            LabKubectl member = federation.member(name).in(NAMESPACE);
+            member.apply("{apiVersion: v1, kind: Namespace, metadata: {name: gateways}}");
+            eventually(() ->
+                    member.apply(
+                            POD.formatted("web-0", name)
+                                    + EXPORT.formatted("web", "")
+                                    + EXPORT.formatted("pods", "clusterIP: None,")));
+        }
+        String near = EXPORT.formatted("near", "trafficDistribution: PreferClose,");
+        alpha.apply(near);
+        beta.apply(
+                near
+                        + POD.formatted("web-1", "beta")
+                        + POD.formatted("web-2", "beta")
+                        + EXPORT.formatted("remote", "")
+                        + EXPORT.formatted("guarded", ""));
+    }
+
+    @BeforeEach
+    void awaitRoutes() {
+        eventually(() -> assertThat(calls(alpha, "web", 40)).containsOnly("alpha", "beta"));
+        eventually(
+                () -> assertThat(calls(gamma, "web", 40)).containsOnly("alpha", "beta", "gamma"));
+    }
+
+    @Test
+    void dividesCallsByReadyEndpointsAndLeavesOutAMemberBehindNat() {
+        eventually(() ->
+                assertThat(calls(beta, "web", 300))
+                        .containsOnly("alpha", "beta")
+                        .filteredOn("alpha"::equals)
+                        .hasSizeBetween(55, 95));
+        assertThat(alpha.field("serviceimport/web", "{.status.conditions}"))
+                .contains("no route to the endpoints in gamma");
+        assertThat(federation.portolan("doctor", "gamma").out()).contains("cannot be called");
+        assertThat(
+                        federation
+                                .lab("exec", "alpha", "iptables", "-t", "nat", "-S")
+                                .lines()
+                                .filter(rule -> rule.matches(".*route-.*-m udp -j DNAT.*")))
+                .as("UDP leads only to the member's own pod")
+                .isNotEmpty()
+                .allMatch(rule -> rule.endsWith(":7000"));
+    }
+
+    @Test
+    void reachesSinglePodsOfAHeadlessService() {
+        eventually(() -> assertThat(calls(alpha, "web-1.beta.pods", 5)).containsOnly("beta"));
+        eventually(() -> assertThat(calls(gamma, "web-0.alpha.pods", 5)).containsOnly("alpha"));
+        // The C library would always choose an address in the client's own subnet.
+        String callEach =
+                "for ip in $(nslookup -type=a pods"
+                        + DOMAIN
+                        + " | sed -n 's/^Address: //p'); do timeout 3 wget -qO- $ip:8080; done";
+        eventually(() ->
+                assertThat(beta.exec("web-0", callEach).lines())
+                        .containsExactlyInAnyOrder("alpha", "beta", "beta", "beta"));
+        beta.exec("web-2", "echo second >/tmp/own");
+        assertThat(alpha.exec("web-0", "wget -qO- web-2.beta.pods" + DOMAIN + ":8080/own"))
+                .isEqualTo("second");
+    }
+
+    @Test
+    void prefersTheNearestMemberIfAsked() {
+        assertThat(calls(alpha, "near", 30)).containsOnly("alpha");
+        federation.lab("delay", "beta", "60");
+        try {
+            eventually(() -> assertThat(calls(gamma, "near", 20)).containsOnly("alpha"));
+        } finally {
+            federation.lab("delay", "beta", "0");
+        }
+    }
+
+    @Test
+    void admitsOnlyTheNamedMembersAndNamespaces() {
+        beta.run(
+                "annotate",
+                "--overwrite",
+                "serviceexport/guarded",
+                "portolan.dev/allowed-members=alpha",
+                "portolan.dev/allowed-namespaces=default");
+        LabKubectl allowed = federation.member("alpha").in("default");
+        allowed.apply(POD.formatted("web-0", "client"));
+
+        eventually(() -> assertThat(calls(alpha, "guarded", 10)).containsOnly(FAILED));
+        eventually(() -> assertThat(calls(allowed, "guarded", 10)).containsOnly("beta"));
+        beta.run("annotate", "serviceexport/guarded", "portolan.dev/allowed-namespaces-");
+        eventually(() -> assertThat(calls(alpha, "guarded", 10)).containsOnly("beta"));
+        assertThat(calls(gamma, "guarded", 10)).containsOnly(FAILED);
+        assertThat(gamma.field("serviceimport/guarded", "{.status.conditions[0].reason}"))
+                .isEqualTo("NotAllowed");
+    }
+
+    @Test
+    void leavesALostMemberWithinFiveSeconds() {
+        federation.lab("cut", "beta");
+        try {
+            assertThat(
+                            alpha.exec(
+                                            "web-0",
+                                            "sleep 4; for i in $(seq 30); do "
+                                                    + call("web")
+                                                    + "; done")
+                                    .lines())
+                    .containsOnly("alpha");
+        } finally {
+            federation.lab("heal", "beta");
+        }
+    }
+
+    @Test
+    void noCallFailsWhileBothGatewaysAreUpgraded() {
+        assertThat(
+                        callsDuring(() -> {
+                            for (String member : List.of("alpha", "beta")) {
+                                federation
+                                        .join(member, "--gateway-image=localhost/haproxy:next")
+                                        .success();
+                            }
+                            List.of(alpha, beta).forEach(GatewayIT::awaitTwoReplicas);
+                        }))
+                .hasSizeGreaterThan(100)
+                .containsOnly("beta");
+    }
+
+    @Test
+    void aRenewalBreaksNoConnection() {
+        alpha.exec(
+                "web-0",
+                "echo before >/tmp/in; tail -f /tmp/in 2>&1 | nc remote"
+                        + DOMAIN
+                        + " 7000 >/tmp/out 2>&1 &");
+        try {
+            eventually(() -> assertThat(alpha.exec("web-0", "cat /tmp/out")).isEqualTo("before"));
+            assertThat(callsDuring(() -> List.of("alpha", "beta").forEach(this::renew)))
+                    .containsOnly("beta");
+
+            alpha.exec("web-0", "echo after >>/tmp/in");
+            eventually(() -> assertThat(alpha.exec("web-0", "cat /tmp/out")).endsWith("after"));
+        } finally {
+            alpha.exec("web-0", "killall tail");
+        }
+    }
+
+    @Test
+    void dnsAndGatewayPodsRestartWithoutTheControlCluster() {
+        federation.lab("stop", "control-1");
+        try {
+            alpha.in("kube-system").run("delete", "pods", "--all");
+            alpha.in("portolan-system")
+                    .run("delete", "pods", "-l", "app.kubernetes.io/name=portolan-gateway");
+
+            eventually(() -> assertThat(calls(alpha, "remote", 20)).containsOnly("beta"));
+            assertThat(calls(alpha, "web-1.beta.pods", 5)).containsOnly("beta");
+            eventually(() -> assertThat(calls(beta, "web-0.alpha.pods", 5)).containsOnly("alpha"));
+        } finally {
+            federation.lab("start", "control-1");
+        }
+    }
+
+    @Test
+    void aGatewayCanBeRemovedAndInstalledAgain() {
+        try {
+            assertThat(federation.join("alpha", "--gateway=none").success())
+                    .contains("removed the gateway");
+
+            eventually(() -> assertThat(calls(beta, "web", 40)).containsOnly("beta"));
+            eventually(() -> assertThat(calls(alpha, "web", 40)).containsOnly("alpha"));
+            eventually(() ->
+                    assertThat(
+                                    alpha.in("portolan-system")
+                                            .run(
+                                                    "get",
+                                                    "services,configmaps,secrets,endpointslices",
+                                                    "-o",
+                                                    "name"))
+                            .doesNotContain("route-", "gateway"));
+        } finally {
+            federation.join("alpha", "--gateway=managed").success();
+        }
+    }
+
+    @Test
+    void aMemberLeavesWithItsGatewayAndCanReturn() {
+        federation.asMemberAdmin("unjoin", "gamma").success();
+
+        assertThat(gamma.run("get", "namespaces,clusterroles", "-o", "name"))
+                .doesNotContain("portolan");
+        federation.join("gamma", "--mode=pull", "--gateway=managed").success();
+        awaitRoutes();
+    }
+
+    @Test
+    void deletedObjectsComeBackOrAreNamed() {
+        LabKubectl system = beta.in("portolan-system");
+        assertThat(
+                        callsDuring(() -> {
+                            system.run(
+                                    "delete",
+                                    "configmap/portolan-agent",
+                                    "lease/portolan-agent",
+                                    "secret/portolan-gateway");
+                            eventually(() ->
+                                    assertThat(
+                                                    system.get("configmap/portolan-agent")
+                                                            .textMap("data"))
+                                            .containsKeys("agent.json", "gateway.json"));
+                            eventually(() -> system.get("secret/portolan-gateway"));
+                        }))
+                .containsOnly("beta");
+
+        system.run("delete", "service/portolan-gateway");
+        assertThat(federation.portolan("doctor", "beta").out())
+                .contains("portolan-gateway does not exist");
+        federation
+                .control()
+                .run(
+                        "patch",
+                        "membercluster/beta",
+                        "--type=merge",
+                        "-p",
+                        "spec: {managedGateway: null}");
+        assertThat(federation.join("beta").err()).contains("keep it with --gateway managed");
+        federation.join("beta", "--gateway=managed").success();
+        awaitRoutes();
+    }
+
+    /**
+     * Removes a certificate, which is then issued as if it were due, and waits until both replicas
+     * have loaded it.
+     */
+    private void renew(String member) {
+        String since = "--since-time=" + Instant.now();
+        federation
+                .control()
+                .in("portolan-system")
+                .run(
+                        "patch",
+                        "secret",
+                        "gateway-certificate-" + member,
+                        "-p",
+                        "data: {tls.crt: null}");
+        eventually(() ->
+                assertThat(
+                                federation
+                                        .member(member)
+                                        .in("portolan-system")
+                                        .run(
+                                                "logs",
+                                                "-l",
+                                                "app.kubernetes.io/name=portolan-gateway",
+                                                since)
+                                        .lines())
+                        .filteredOn(line -> line.contains("gateway-configured"))
+                        .hasSizeGreaterThanOrEqualTo(2));
+    }
+
+    private static void awaitTwoReplicas(LabKubectl member) {
+        eventually(() ->
+                assertThat(
+                                member.in("portolan-system")
+                                        .run(
+                                                "get",
+                                                "pods",
+                                                "-l",
+                                                "app.kubernetes.io/name=portolan-gateway",
+                                                "-o",
+                                                "name"))
+                        .hasLineCount(2));
+    }
+
+    /** Returns the answers that a client in alpha gets from beta while something happens. */
+    private List<String> callsDuring(Runnable change) {
+        alpha.exec(
+                "web-0",
+                "touch /tmp/go; while [ -e /tmp/go ]; do "
+                        + call("remote")
+                        + "; sleep 0.1; done >/tmp/calls 2>/tmp/errors &");
+        try {
+            change.run();
+        } finally {
+            alpha.exec("web-0", "rm /tmp/go");
+        }
+        return alpha.exec("web-0", "cat /tmp/calls /tmp/errors").lines().toList();
+    }
+
+    private static List<String> calls(LabKubectl member, String name, int count) {
+        return member.exec("web-0", "for i in $(seq " + count + "); do " + call(name) + "; done")
+                .lines()
+                .toList();
+    }
+
+    private static String call(String name) {
+        return "timeout 3 wget -qO- " + name + DOMAIN + ":8080 || echo " + FAILED;
+    }
+}

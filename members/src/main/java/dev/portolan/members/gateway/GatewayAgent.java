@@ -1,0 +1,260 @@
+package dev.portolan.members.gateway;
+
+import com.google.common.collect.EvictingQueue;
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import com.google.common.collect.SetMultimap;
+
+import dev.portolan.discovery.gateway.RouteMap;
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.agent.KubernetesAgentApi;
+import dev.portolan.members.connect.FailureLog;
+import dev.portolan.members.connect.MemberConnection;
+import dev.portolan.members.informer.FleetCacheUsage;
+import dev.portolan.members.informer.MemberSnapshot;
+import dev.portolan.members.informer.MemberWatches;
+import dev.portolan.members.informer.MemberWatches.SyncRequirement;
+import dev.portolan.members.informer.ResourceWatch.Scope;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.GatewayStatus;
+import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.gateway.GatewayPeers;
+import dev.portolan.model.net.HostPort;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceType;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * The loop beside each replica of a gateway. It configures HAProxy from objects in its own member,
+ * so it needs no control cluster. For one thread.
+ */
+public final class GatewayAgent implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(GatewayAgent.class);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+    /** The time in which changes join one update. */
+    private static final Duration BATCH_DELAY = Duration.ofMillis(50);
+
+    /** Repeats an unchanged status, because another replica may have overwritten it. */
+    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(30);
+
+    /** A member's distance is the shortest of this many health checks. */
+    private static final int CHECKS_PER_DISTANCE = 15;
+
+    private final MemberConnection connection;
+    private final HaproxyApplier haproxy;
+    private final MemberWatches watches;
+
+    /** Has a budget of its own, so that a flood of pods cannot displace the routes. */
+    private final MemberWatches podWatches;
+
+    private final Semaphore changes = new Semaphore(0);
+    private final FailureLog configurationFailures = new FailureLog(LOG, "gateway-configuration");
+    private final FailureLog reportFailures = new FailureLog(LOG, "gateway-report");
+    private final ParsedRoutes routes = new ParsedRoutes();
+    private final AddressBackoff backoff = new AddressBackoff();
+    private final Queue<Map<ClusterName, Integer>> checks =
+            EvictingQueue.create(CHECKS_PER_DISTANCE);
+    private List<ClusterName> unreachable = List.of();
+    private Optional<GatewayStatus> reported = Optional.empty();
+    private long reportedNanos;
+    private long checkedNanos = System.nanoTime();
+
+    public GatewayAgent(MemberConnection connection, HaproxyApplier haproxy) {
+        this.connection = connection;
+        this.haproxy = haproxy;
+        watches = new MemberWatches(connection, new FleetCacheUsage());
+        podWatches = new MemberWatches(connection, new FleetCacheUsage());
+    }
+
+    /**
+     * Runs until the thread is interrupted.
+     *
+     * @throws MemberException if the API server does not answer at the start
+     */
+    public void run() throws InterruptedException {
+        var _ = connection.discover();
+        while (true) {
+            Stream.of(watches, podWatches)
+                    .filter(caches -> caches.hasOverflowed() || caches.budget().shouldRelist())
+                    .forEach(MemberWatches::close);
+            watch(watches, ResourceType.SECRETS, Scope.only(GatewayObjects.SECRET));
+            watch(watches, ResourceType.SERVICES, Scope.only(GatewayObjects.SERVICE));
+            watch(
+                    watches,
+                    ResourceType.CONFIG_MAPS,
+                    new Scope(
+                            Namespace.SYSTEM,
+                            Map.of(ManagedMetadata.DERIVED, "import"),
+                            Map.of(),
+                            configMap -> Optional.of(Json.document(configMap.textMap("data")))));
+            MemberSnapshot snapshot = watches.snapshot();
+            if (snapshot.synced()) {
+                report(snapshot, configure(snapshot));
+            }
+            if (changes.tryAcquire(CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+                Thread.sleep(BATCH_DELAY);
+                changes.drainPermits();
+            }
+        }
+    }
+
+    private void watch(MemberWatches caches, ResourceType type, Scope scope) {
+
+        caches.watch(type, scope, SyncRequirement.REQUIRED, changes::release);
+    }
+
+    /** Returns the error, or an empty string. */
+    private String configure(MemberSnapshot snapshot) throws InterruptedException {
+        try {
+            GatewaySecret secret =
+                    GatewaySecret.read(
+                            snapshot.find(GatewayObjects.SECRET)
+                                    .orElseThrow(() ->
+                                            new IOException(
+                                                    "the control cluster has not written "
+                                                            + GatewayObjects.SECRET)));
+            routes.update(snapshot.objects().getOrDefault(ResourceType.CONFIG_MAPS, Map.of()));
+            Map<String, String> map = routes.entries();
+            map.putAll(callers().addPeers(secret.peers(), distances()).entries());
+            haproxy.apply(
+                    new GatewaySecret(
+                            backoff.filter(secret.peers(), System.nanoTime()),
+                            secret.authority(),
+                            secret.certificate()),
+                    map);
+            check(secret.peers());
+            configurationFailures.succeeded();
+            return Stream.of(watches, podWatches)
+                    .flatMap(caches -> caches.budget().truncatedNamespaces().stream())
+                    .findFirst()
+                    .map(namespace ->
+                            "the objects in namespace "
+                                    + namespace
+                                    + " exceed the gateway's memory, so some calls are refused")
+                    .or(routes::problem)
+                    .orElse("");
+        } catch (IOException | DocumentException | IllegalArgumentException e) {
+            configurationFailures.failed(e);
+            return String.valueOf(e.getMessage());
+        }
+    }
+
+    /**
+     * Returns the namespace of each pod's address. Pods are watched only while a route needs that.
+     */
+    private RouteMap callers() throws IOException {
+        var callers = new RouteMap();
+        if (!routes.restrictNamespaces()) {
+            podWatches.close();
+            return callers;
+        }
+        watch(
+                podWatches,
+                ResourceType.PODS,
+                Scope.labelled(Map.of()).withReducer(GatewayAgent::addressesOf));
+        MemberSnapshot pods = podWatches.snapshot();
+        if (!pods.synced() && checks.isEmpty()) {
+            throw new IOException("the pods have not been listed yet");
+        }
+        SetMultimap<String, Namespace> owners = HashMultimap.create();
+        pods.objects()
+                .getOrDefault(ResourceType.PODS, Map.of())
+                .forEach((key, pod) ->
+                        pod.items("ips").forEach(ip -> owners.put(ip.asText(), key.namespace())));
+        // An address that has just passed to another namespace counts for neither.
+        Maps.filterValues(owners.asMap(), namespaces -> namespaces.size() == 1)
+                .forEach((ip, namespaces) ->
+                        callers.addCaller(ip, Iterables.getOnlyElement(namespaces)));
+        return callers;
+    }
+
+    private static Optional<Document> addressesOf(Document pod) {
+        return pod.at("spec", "hostNetwork").asBoolean()
+                        || !pod.has("status", "podIPs")
+                        || Set.of("Succeeded", "Failed").contains(pod.text("status", "phase"))
+                ? Optional.empty()
+                : Optional.of(
+                        Json.document(
+                                Map.of("ips", pod.at("status", "podIPs").findValuesAsText("ip"))));
+    }
+
+    private void check(GatewayPeers peers) throws IOException, InterruptedException {
+        if (checks.isEmpty() || System.nanoTime() - checkedNanos >= CHECK_INTERVAL.toNanos()) {
+            checkedNanos = System.nanoTime();
+            Map<ClusterName, Integer> passing = haproxy.checkMillis();
+            checks.add(passing);
+            unreachable =
+                    peers.callable().stream()
+                            .map(GatewayPeers.Peer::name)
+                            .filter(name -> !passing.containsKey(name))
+                            .toList();
+        }
+    }
+
+    private Map<ClusterName, Integer> distances() {
+        Map<ClusterName, Integer> shortest = new HashMap<>();
+        checks.forEach(round ->
+                round.forEach((member, millis) -> shortest.merge(member, millis, Math::min)));
+        return shortest;
+    }
+
+    /**
+     * The first report moves the member's imports to the gateway, so it waits until HAProxy has
+     * run.
+     */
+    private void report(MemberSnapshot snapshot, String error) {
+        try {
+            var status =
+                    new GatewayStatus(
+                            snapshot.find(GatewayObjects.SERVICE)
+                                    .map(GatewayAgent::loadBalancerOf)
+                                    .orElse(List.of()),
+                            unreachable,
+                            error);
+            if (!checks.isEmpty()
+                    && (!reported.equals(Optional.of(status))
+                            || System.nanoTime() - reportedNanos > REPORT_INTERVAL.toNanos())) {
+                new KubernetesAgentApi(connection).writeGatewayStatus(status);
+                reported = Optional.of(status);
+                reportedNanos = System.nanoTime();
+                reportFailures.succeeded();
+            }
+        } catch (MemberException | IllegalArgumentException e) {
+            reportFailures.failed(e);
+        }
+    }
+
+    private static List<String> loadBalancerOf(Document service) {
+        return service.items("status", "loadBalancer", "ingress").stream()
+                .map(ingress -> ingress.path("ip").asText(ingress.path("hostname").asText()))
+                .filter(host -> !host.isEmpty())
+                .sorted()
+                .map(host -> new HostPort(host, GatewayObjects.PORT).toString())
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        watches.close();
+        podWatches.close();
+    }
+}
