@@ -9,51 +9,52 @@ final class RootHelp {
             clusters.
 
             Get started:
-              demo          Run a federation of simulated clusters in this process
-              init          Write the settings and keys of a federation's first node
+              demo           Run a federation of simulated clusters in this process
+              init           Write the settings and keys of a federation's first node
 
             Inspect and troubleshoot:
-              status        Show the control nodes, the member clusters, and any problems
-              explain       Show where a workload is placed, and why
-              release       Show what of a Helm release has not arrived, and why
-              doctor        Diagnose member clusters, and suggest fixes
-              console       Open the read-only web console in a browser
+              status         Show the control nodes, the member clusters, and any problems
+              explain        Show where a workload is placed, and why
+              release        Show what of a Helm release has not arrived, and why
+              doctor         Diagnose member clusters, and suggest fixes
+              console        Open the read-only web console in a browser
 
             Manage member clusters:
-              join          Add a Kubernetes cluster to the federation
-              join-token    Print a registration token for a member in pull mode
-              drain         Move all workloads off a member
-              unjoin        Remove a member from the federation, and clean it up
+              join           Add a Kubernetes cluster to the federation
+              join-token     Print a registration token for a member in pull mode
+              drain          Move all workloads off a member
+              unjoin         Remove a member from the federation, and clean it up
 
             Place and move workloads:
-              policy        Suggest a policy for a Helm release or a folder
-              place         Schedule one manifest, and print the decision
-              diff          Show what applying manifests would change in each member
-              what-if       Simulate a change, and show which workloads would move
-              rollout       Show, approve and retry staged rollouts
-              rebalance     Move replicas between clusters to improve the placement
-              dr            Show and recover applications with replicated volumes
+              policy         Suggest a policy for a Helm release or a folder
+              place          Schedule one manifest, and print the decision
+              diff           Show what applying manifests would change in each member
+              what-if        Simulate a change, and show which workloads would move
+              rollout        Show, approve and retry staged rollouts
+              rebalance      Move replicas between clusters to improve the placement
+              dr             Show and recover applications with replicated volumes
 
             Import existing workloads:
-              adopt         Take over the objects that run in a member's namespace
-              migrate       Translate the manifests of KubeFed or Karmada
+              adopt          Take over the objects that run in a member's namespace
+              migrate        Translate the manifests of KubeFed or Karmada
 
             Operate the control cluster:
-              nodes         List, add and remove control nodes, and transfer leadership
-              config        Validate a control node's settings
-              backup        Create, verify and restore backups
-              encryption    Manage the keys that encrypt Secrets at rest
-              revoke        Revoke the certificates of a node, an agent or a user
+              nodes          List, add and remove control nodes, and transfer leadership
+              config         Validate a control node's settings
+              backup         Create, verify and restore backups
+              encryption     Manage the keys that encrypt Secrets at rest
+              revoke         Revoke the certificates of a node, an agent or a user
 
             Run a server:
-              daemon        Run one node of the control cluster
-              dns           Run a standalone DNS resolver
-              agent         Run a member cluster's agent
-              volume-agent  Replicate and fence protected volumes on a member's node
+              daemon         Run one node of the control cluster
+              dns            Run a standalone DNS resolver
+              agent          Run a member cluster's agent
+              volume-agent   Replicate and fence protected volumes on a member's node
+              gateway-agent  Configure a member's managed gateway
 
             Get help:
-              help          Show a command's options, as COMMAND --help does
-              completion    Print the completion script for bash and zsh
+              help           Show a command's options, as COMMAND --help does
+              completion     Print the completion script for bash and zsh
 
             Options of every command:
               -h, --help         Show the help
