@@ -118,7 +118,7 @@ class RepositoryTest {
                 .map(line -> line.replaceAll(".*/(\\w+)\\.java:.*", "$1"))
                 .as(
                         "scripts/nightly enables TarballIT, and has a step for GatewayIT;"
-                            + " ResumeTest has a disabled sample")
+                                + " ResumeTest has a disabled sample")
                 .containsExactlyInAnyOrder("TarballIT", "GatewayIT", "ResumeTest");
 
         List<String> otherNames = new ArrayList<>();
