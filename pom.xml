@@ -39,6 +39,7 @@
     <module>replication</module>
     <module>propagation</module>
     <module>autoscaling</module>
+    <module>xds</module>
     <module>compat</module>
     <module>cli</module>
     <module>config</module>
@@ -134,6 +135,7 @@
     <!-- The version that Micrometer uses. -->
     <prometheus-client.version>1.7.0</prometheus-client.version>
     <protobuf.version>4.36.2</protobuf.version>
+    <envoy-api.version>1.0.49</envoy-api.version>
     <re2j.version>1.8</re2j.version>
     <record-builder.version>52</record-builder.version>
     <slf4j.version>2.0.17</slf4j.version>
@@ -291,6 +293,11 @@
       <dependency>
         <groupId>dev.portolan</groupId>
         <artifactId>portolan-autoscaling</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.portolan</groupId>
+        <artifactId>portolan-xds</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -607,6 +614,22 @@
         <groupId>io.grpc</groupId>
         <artifactId>grpc-api</artifactId>
         <version>${grpc-java.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-xds</artifactId>
+        <version>${grpc-java.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.envoyproxy.controlplane</groupId>
+        <artifactId>api</artifactId>
+        <version>${envoy-api.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.google.protobuf</groupId>

@@ -97,6 +97,10 @@
     </dependency>
     <dependency>
       <groupId>dev.portolan</groupId>
+      <artifactId>portolan-xds</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.portolan</groupId>
       <artifactId>portolan-compat</artifactId>
     </dependency>
     <dependency>
@@ -190,6 +194,11 @@
       <groupId>dev.portolan</groupId>
       <artifactId>portolan-controller</artifactId>
       <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-xds</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

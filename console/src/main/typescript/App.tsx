@@ -8,6 +8,7 @@ import { DnsView } from "./views/DnsView";
 import { EventsView } from "./views/EventsView";
 import { MembersView } from "./views/MembersView";
 import { RolloutsView } from "./views/RolloutsView";
+import { RoutesView } from "./views/RoutesView";
 import { VolumesView } from "./views/VolumesView";
 import { WorkloadsView } from "./views/WorkloadsView";
 
@@ -17,6 +18,7 @@ const VIEWS = [
   { id: "rollouts", title: "Rollouts", View: RolloutsView },
   { id: "volumes", title: "Volumes", View: VolumesView },
   { id: "dns", title: "DNS", View: DnsView },
+  { id: "routes", title: "Routes", View: RoutesView },
   { id: "events", title: "Events", View: EventsView },
 ] as const;
 

@@ -169,6 +169,16 @@ test("the DNS answer depends on the place", async () => {
   await text(page, "no member exports the service");
 });
 
+test("the routes to a service depend on the calling member", async () => {
+  await show(page, `routes?to=${FRONTEND}&from=aws-frankfurt`);
+  await row(page, "Routes", "aws-frankfurt", /Healthy/, /Own member/);
+  await page.getByRole("button", { name: "gcp-tokyo" }).click();
+  await row(page, "Routes", "aws-frankfurt", /Healthy/, /own gateway/, /\d ms/);
+  await screenshot(page, "routes");
+  await show(page, "routes?to=missing.boutique");
+  await text(page, "no member exports the service");
+});
+
 test("the keyboard reaches views, filters, rows and markers", async () => {
   await page.evaluate(() => document.activeElement.blur());
   await page.keyboard.press("1");
@@ -241,6 +251,8 @@ test("a viewer of one namespace gets that namespace, and nothing else", async ()
   await viewer.getByLabel("Namespace").fill("default");
   await viewer.keyboard.press("Enter");
   await text(viewer, 'cannot list resource "events" in API group "" in the namespace "default"');
+  await show(viewer, "routes?to=web.default&from=gcp-tokyo");
+  await text(viewer, 'cannot get resource "serviceexports"');
   await viewer.close();
 });
 

@@ -162,3 +162,12 @@ export interface DnsAnswer {
   exporterCount: number;
   exporters: { cluster: string; inAnswer: boolean; loadPercent: number; reason: string; latencyMillis?: number }[];
 }
+
+export interface MemberRoute {
+  member: string;
+  via: "OwnMember" | "PodNetwork" | "ManagedGateway" | "LoadBalancer" | "None";
+  state: "Healthy" | "Drained" | "NotServing" | "Unreachable" | "NoEndpoints" | "NoRoute" | "NotAllowed";
+  readyEndpoints?: number;
+  latencyMillis?: number;
+  namespaces?: string[];
+}

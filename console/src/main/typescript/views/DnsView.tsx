@@ -6,6 +6,7 @@ import { type MapLink, MemberMap } from "../map/MemberMap";
 import { toMember } from "../model";
 import { navigate, type Route } from "../route";
 import { LoadState, MemberLink, Note, Section, Status } from "../ui/parts";
+import { QueryField, QueryForm } from "../ui/QueryForm";
 import { Table } from "../ui/Table";
 
 const POLL_MILLIS = 2000;
@@ -30,42 +31,24 @@ export function DnsView({ namespace, parameters }: Route) {
     millis: latencyMillis,
     style: inAnswer ? "strong" : "faint",
   }));
-  const submit = (event: Event) => {
-    event.preventDefault();
-    const fields = [...new FormData(event.currentTarget as HTMLFormElement)];
-    navigate("dns", Object.fromEntries(fields.map(([key, value]) => [key, `${value}`.trim()])));
-  };
-  // The inputs are uncontrolled, so that a live update does not overwrite what the user is typing.
   return (
     <div class="pane">
-      <form class="toolbar query" onSubmit={submit}>
-        <label class="grow">
-          Name{" "}
-          <input
-            key={name}
-            name="name"
-            defaultValue={name}
-            list="names"
-            required
-            maxLength={253}
-            spellcheck={false}
-            autocomplete="off"
-            placeholder="SERVICE.NAMESPACE.svc.clusterset.local"
-          />
-        </label>
-        <label>
-          Seen from{" "}
-          <input
-            key={from}
-            name="from"
-            defaultValue={from}
-            list="places"
-            maxLength={63}
-            spellcheck={false}
-            autocomplete="off"
-            placeholder={members ? "Member or IP address" : "Member"}
-          />
-        </label>
+      <QueryForm view="dns" action="Look up">
+        <QueryField
+          label="Name"
+          name="name"
+          value={name}
+          options={names}
+          placeholder="SERVICE.NAMESPACE.svc.clusterset.local"
+          isMain
+        />
+        <QueryField
+          label="Seen from"
+          name="from"
+          value={from}
+          options={members?.map((member) => member.name)}
+          placeholder={members ? "Member or IP address" : "Member"}
+        />
         <label>
           Type{" "}
           <select key={type} name="type">
@@ -74,18 +57,7 @@ export function DnsView({ namespace, parameters }: Route) {
             ))}
           </select>
         </label>
-        <button class="primary">Look up</button>
-        <datalist id="names">
-          {names.map((option) => (
-            <option value={option} />
-          ))}
-        </datalist>
-        <datalist id="places">
-          {members?.map((member) => (
-            <option value={member.name} />
-          ))}
-        </datalist>
-      </form>
+      </QueryForm>
       {members && (
         <MemberMap
           members={members}

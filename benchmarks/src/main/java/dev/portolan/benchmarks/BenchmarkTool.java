@@ -18,6 +18,8 @@ public enum BenchmarkTool {
     ETCD("etcd-server"),
     ETCDCTL("etcd-client"),
     H2LOAD("nghttp2-client"),
+    HAPROXY("haproxy"),
+    IP("iproute2"),
     KNOTD("knot"),
     /** Debian has none; scripts/ci-prerequisites installs it from conda-forge. */
     KUBE_APISERVER("kubernetes-server"),

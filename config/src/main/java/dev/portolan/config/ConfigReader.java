@@ -64,6 +64,7 @@ public final class ConfigReader {
                 api,
                 grpc(),
                 console(api.listen()),
+                new PortolanConfig.Xds(settings.hostPortOrOff("xds.listen", Optional.empty())),
                 fairness(),
                 new SecurityConfigReader(settings).read(),
                 dns(),

@@ -21,6 +21,7 @@ public record PortolanConfig(
         Api api,
         Grpc grpc,
         Console console,
+        Xds xds,
         Fairness fairness,
         SecurityConfig security,
         Dns dns,
@@ -232,6 +233,14 @@ public record PortolanConfig(
      *     8445 on the host of {@code api.listen} if the API uses port 8443, and off otherwise
      */
     public record Console(Optional<HostPort> listen) {}
+
+    /**
+     * The xDS server's settings.
+     *
+     * @param listen the listen address for gRPC clients that find services by xDS, or {@code off}.
+     *     It asks for no credentials.
+     */
+    public record Xds(Optional<HostPort> listen) {}
 
     /**
      * The DNS server's settings.

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.api.security.UserIdentity;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,7 @@ import java.util.Optional;
  * @param body the request body, possibly empty
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared; the array avoids a copy.
+@RecordBuilder
 public record ApiRequest(
         String method,
         String path,
@@ -29,7 +32,8 @@ public record ApiRequest(
         String contentType,
         String userAgent,
         byte[] body,
-        UserIdentity caller) {
+        UserIdentity caller)
+        implements ApiRequestBuilder.With {
     public ApiRequest {
         query = Map.copyOf(query);
     }
@@ -78,11 +82,6 @@ public record ApiRequest(
             case "", "1", "t", "true", "True", "TRUE" -> true;
             default -> false;
         };
-    }
-
-    /** Returns a copy with another caller, for impersonation. */
-    public ApiRequest withCaller(UserIdentity newCaller) {
-        return new ApiRequest(method, path, query, accept, contentType, userAgent, body, newCaller);
     }
 
     /** Returns a copy in which a query parameter has the given value. */

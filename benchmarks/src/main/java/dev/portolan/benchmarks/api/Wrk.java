@@ -64,7 +64,7 @@ public final class Wrk {
     }
 
     /** Reads wrk's report, and checks it, because wrk exits with 0 even if every request fails. */
-    static double perSecond(ToolOutput output) {
+    public static double perSecond(ToolOutput output) {
         if (Stream.of("Non-2xx", "Socket errors", " 0 requests in")
                 .anyMatch(output.text()::contains)) {
             throw new IllegalStateException("requests failed:\n" + output.text());

@@ -22,6 +22,7 @@ import dev.portolan.benchmarks.members.MembersSuite;
 import dev.portolan.benchmarks.members.ProtectedIdleSuite;
 import dev.portolan.benchmarks.members.RealMembersSuite;
 import dev.portolan.benchmarks.members.StartSuite;
+import dev.portolan.benchmarks.members.TrafficSuite;
 import dev.portolan.benchmarks.placement.PlacementSuite;
 import dev.portolan.benchmarks.volumes.BucketSuite;
 import dev.portolan.benchmarks.volumes.VolumesSuite;
@@ -72,6 +73,7 @@ public final class BenchCommand implements Callable<Integer> {
                     new GrowthFloorSuite(),
                     new StartSuite(),
                     new RealMembersSuite(),
+                    new TrafficSuite(),
                     new VolumesSuite(),
                     new BucketSuite(),
                     new CliSuite());

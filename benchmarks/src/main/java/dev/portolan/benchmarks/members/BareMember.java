@@ -150,7 +150,7 @@ record BareMember(String name, KubeApiserverProcess server) implements AutoClose
         return client.send(request, HttpResponse.BodyHandlers.ofLines()).body();
     }
 
-    private void send(String method, String path, String contentType, String body) {
+    void send(String method, String path, String contentType, String body) {
         ControlClient.require(
                 server.api().send(method, path, contentType, body), method + " " + path);
     }

@@ -213,7 +213,7 @@ class AllInterfacesIT {
     }
 
     private String dig(int node) {
-        return run("dig", "+short", "-p", "1053", "@" + address(node), "shop.lab.example");
+        return federation.dig(node, "shop.lab.example");
     }
 
     private String run(String... command) {

@@ -55,6 +55,22 @@ class GatewayIT {
             ---
             """;
 
+    private static final String POSTGRES =
+"""
+apiVersion: v1
+kind: Pod
+metadata: {name: db-0, labels: {app: db}}
+spec:
+  hostname: db-0
+  subdomain: db
+  containers: [{name: main, image: "localhost/postgres:15", args: [postgres, -c, wal_level=logical], volumeMounts: [{name: data, mountPath: /var/lib/postgresql}]}]
+  volumes: [{name: data, emptyDir: {}}]
+---
+{apiVersion: v1, kind: Service, metadata: {name: db}, spec: {clusterIP: None, selector: {app: db}, ports: [{port: 5432}]}}
+---
+{apiVersion: multicluster.x-k8s.io/v1beta1, kind: ServiceExport, metadata: {name: db}}
+""";
+
     private final LabFederation federation;
     private final LabKubectl alpha;
     private final LabKubectl beta;
@@ -136,6 +152,78 @@ class GatewayIT {
     }
 
     @Test
+    void postgresReplicatesBetweenMembersByAPodsName() {
+        for (String member : List.of("alpha", "beta")) {
+            federation.loadImage(member, "scripts/postgres-image");
+            federation.member(member).in(NAMESPACE).apply(POSTGRES);
+        }
+        List.of(alpha, beta)
+                .forEach(member ->
+                        eventually(() -> sql(member, "create table orders (id int primary key)")));
+        sql(beta, "create publication orders for table orders; insert into orders values (1)");
+
+        eventually(() ->
+                sql(
+                        alpha,
+                        "create subscription orders connection 'host=db-0.beta.db"
+                                + DOMAIN
+                                + " user=postgres' publication orders"));
+        try {
+            sql(beta, "insert into orders select generate_series(2, 1000)");
+            eventually(
+                    () -> assertThat(sql(alpha, "select count(*) from orders")).isEqualTo("1000"));
+            assertThat(doctor("db-0", "remote.gateways").success())
+                    .as("from a pod with bash")
+                    .containsPattern("OK +connection");
+        } finally {
+            List.of(alpha, beta).forEach(member -> member.run("delete", "pod/db-0"));
+        }
+    }
+
+    @Test
+    void doctorSeesAClosedPortBehindBothGateways() {
+        beta.apply(
+                EXPORT.formatted("closed", "").replace("port: 8080", "port: 8080, targetPort: 9"));
+
+        assertThat(doctor("web-0", "remote.gateways").success())
+                .contains("through both gateways")
+                .containsPattern("OK +connection");
+        eventually(() ->
+                assertThat(doctor("web-0", "closed.gateways").out())
+                        .containsPattern("FAILED +connection.*closes it"));
+    }
+
+    @Test
+    void aGlobalNameResolvesToALoadBalancerWithAHostName() {
+        beta.apply(EXPORT.formatted("public", "type: LoadBalancer,"));
+        federation
+                .control()
+                .in(NAMESPACE)
+                .apply(
+"""
+apiVersion: v1
+kind: Namespace
+metadata: {name: gateways}
+---
+{apiVersion: portolan.dev/v1alpha1, kind: ZoneDelegation, metadata: {name: public}, spec: {zone: public.lab.example, namespaces: [gateways]}}
+---
+{apiVersion: portolan.dev/v1alpha1, kind: GlobalName, metadata: {name: public}, spec: {hostname: public.lab.example, service: public}}
+""");
+
+        eventually(() ->
+                assertThat(
+                                alpha.exec(
+                                        "web-0",
+                                        "timeout 3 wget -qO- "
+                                                + federation.dig(1, "public.lab.example")
+                                                + ":8080"))
+                        .isEqualTo("beta"));
+        assertThat(beta.field("service/public", "{.status.loadBalancer.ingress}"))
+                .contains("hostname")
+                .doesNotContain("\"ip\"");
+    }
+
+    @Test
     void prefersTheNearestMemberIfAsked() {
         assertThat(calls(alpha, "near", 30)).containsOnly("alpha");
         federation.lab("delay", "beta", "60");
@@ -159,6 +247,8 @@ class GatewayIT {
 
         eventually(() -> assertThat(calls(alpha, "guarded", 10)).containsOnly(FAILED));
         eventually(() -> assertThat(calls(allowed, "guarded", 10)).containsOnly("beta"));
+        assertThat(doctor("web-0", "guarded.gateways").out())
+                .containsPattern("FAILED +route to beta.*namespace gateways");
         beta.run("annotate", "serviceexport/guarded", "portolan.dev/allowed-namespaces-");
         eventually(() -> assertThat(calls(alpha, "guarded", 10)).containsOnly("beta"));
         assertThat(calls(gamma, "guarded", 10)).containsOnly(FAILED);
@@ -178,6 +268,9 @@ class GatewayIT {
                                                     + "; done")
                                     .lines())
                     .containsOnly("alpha");
+            eventually(() ->
+                    assertThat(doctor("web-0", "remote.gateways").out())
+                            .containsPattern("FAILED +route to beta.*does not reach the gateway"));
         } finally {
             federation.lab("heal", "beta");
         }
@@ -250,6 +343,11 @@ class GatewayIT {
                                                     "-o",
                                                     "name"))
                             .doesNotContain("route-", "gateway"));
+            beta.apply(EXPORT.formatted("balanced", "type: LoadBalancer,"));
+            eventually(() ->
+                    assertThat(calls(alpha, "balanced", 10))
+                            .as("a load balancer with a host name")
+                            .containsOnly("beta"));
         } finally {
             federation.join("alpha", "--gateway=managed").success();
         }
@@ -367,5 +465,13 @@ class GatewayIT {
 
     private static String call(String name) {
         return "timeout 3 wget -qO- " + name + DOMAIN + ":8080 || echo " + FAILED;
+    }
+
+    private CommandResult doctor(String pod, String target) {
+        return federation.portolan("doctor", "alpha", "--from", pod, "--to", target);
+    }
+
+    private static String sql(LabKubectl member, String statement) {
+        return member.run("exec", "db-0", "--", "psql", "-Atc", statement);
     }
 }

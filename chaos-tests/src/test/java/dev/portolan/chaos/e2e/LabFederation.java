@@ -136,6 +136,14 @@ final class LabFederation implements AutoCloseable {
         return read(nodeDirectory(node).resolve("log"));
     }
 
+    /** Returns the addresses that a control node answers for a name, one on each line. */
+    String dig(int node, String name) {
+        return CommandResult.run(
+                        inLabNetwork("dig", "+short", "-p", "1053", "@172.31.240." + node, name),
+                        "")
+                .success();
+    }
+
     /** Runs Helm against a member. */
     CommandResult helm(String member, String... arguments) {
         List<String> command =

@@ -70,6 +70,7 @@ class ArchitectureTest {
                     Map.entry("replication", Set.of("model", "controller", "members")),
                     Map.entry("propagation", Set.of("model", "controller", "members")),
                     Map.entry("autoscaling", Set.of("model", "controller")),
+                    Map.entry("xds", Set.of("model", "controller", "api", "propagation")),
                     Map.entry("compat", Set.of("model", "controller", "api")),
                     Map.entry(
                             "cli",
@@ -112,6 +113,7 @@ class ArchitectureTest {
                                     "propagation",
                                     "autoscaling",
                                     "telemetry",
+                                    "xds",
                                     "compat",
                                     "cli",
                                     "api",

@@ -146,6 +146,7 @@ final class MemberModel {
                 "",
                 /* suspend= */ false,
                 List.of(),
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -54,6 +54,13 @@ final class AgentRollout {
                 .map(deployment -> explain(cluster, deployment, "the gateway"));
     }
 
+    /** Like {@link #findBlocker}, for the standby resolver. Empty if the member has none. */
+    static Optional<String> findStandbyDnsBlocker(ClusterClient cluster) {
+        return cluster.get(MemberManifests.STANDBY_DNS)
+                .filter(deployment -> !isComplete(deployment))
+                .map(deployment -> explain(cluster, deployment, "the standby resolver"));
+    }
+
     private static String explain(ClusterClient cluster, Document workload, String subject) {
         List<Document> pods =
                 cluster.connection()

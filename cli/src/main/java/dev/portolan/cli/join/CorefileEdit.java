@@ -29,7 +29,9 @@ final class CorefileEdit {
         %s
         clusterset.local:%s {
             errors
-            forward . %s
+            forward . %s {
+                policy sequential
+            }
         }
         %s
         """

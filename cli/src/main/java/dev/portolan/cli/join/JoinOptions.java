@@ -52,7 +52,7 @@ public final class JoinOptions {
             paramLabel = "HOST[:PORT]",
             description =
                     "A DNS server for clusterset.local; repeatable (default: the control nodes,"
-                            + " port 1053).")
+                            + " port 1053, and a standby resolver in the member).")
     List<String> resolvers = new ArrayList<>();
 
     @Option(

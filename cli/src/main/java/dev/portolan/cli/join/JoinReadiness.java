@@ -30,6 +30,7 @@ record JoinReadiness(MemberRegistry registry, ClusterClient cluster, Consumer<St
                                 AgentRollout.findBlocker(cluster)
                                         .or(() -> AgentRollout.findVolumeAgentBlocker(cluster))
                                         .or(this::notReadyReason)
+                                        .or(() -> AgentRollout.findStandbyDnsBlocker(cluster))
                                         .or(() -> AgentRollout.findGatewayBlocker(cluster)),
                         timeout,
                         progress);

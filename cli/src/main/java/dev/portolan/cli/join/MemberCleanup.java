@@ -58,6 +58,7 @@ record MemberCleanup(ClusterClient cluster, String federationUid, Consumer<Strin
                         MemberManifests.operators(),
                         MemberManifests.volumeAgent().reversed(),
                         MemberManifests.gateway().reversed(),
+                        MemberManifests.standbyDns().reversed(),
                         MemberManifests.agent().reversed(),
                         MemberManifests.pullOnly())
                 .flatMap(List::stream)
@@ -234,7 +235,8 @@ record MemberCleanup(ClusterClient cluster, String federationUid, Consumer<Strin
                 .filter(object ->
                         federationUid.equals(object.labels().get(ManagedMetadata.FEDERATION))
                                 && !ManagedMetadata.contentDigest(object).isEmpty()
-                                && !object.has("metadata", "ownerReferences"))
+                                && (!object.has("metadata", "ownerReferences")
+                                        || object.labels().containsKey(ManagedMetadata.DERIVED)))
                 .toList();
     }
 

@@ -4,6 +4,7 @@ import dev.portolan.cli.client.ClientException;
 import dev.portolan.members.gateway.GatewayObjects;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
 import java.time.Duration;
@@ -74,6 +75,17 @@ public final class MemberDoctor {
                                                 "gateway",
                                                 problem,
                                                 DoctorFinding.rejoinAdvice(member.name()))));
+                if (member.spec().managedGateway().isEmpty()) {
+                    AgentRollout.findStandbyDnsBlocker(cluster)
+                            .or(() -> resolverProblem(cluster, MemberManifests.STANDBY_DNS_SERVICE))
+                            .ifPresent(problem ->
+                                    findings.add(
+                                            DoctorFinding.warning(
+                                                    "DNS",
+                                                    "names resolve only while a control node runs: "
+                                                            + problem,
+                                                    DoctorFinding.rejoinAdvice(member.name()))));
+                }
                 AgentRollout.findBlocker(cluster)
                         .ifPresent(blocker ->
                                 findings.add(
@@ -89,25 +101,33 @@ public final class MemberDoctor {
         return findings;
     }
 
-    private static Optional<String> gatewayProblem(ClusterClient cluster) {
-        return Stream.of(
-                        MemberManifests.GATEWAY,
-                        GatewayObjects.SERVICE,
-                        MemberManifests.GATEWAY_DNS)
+    static Optional<String> gatewayProblem(ClusterClient cluster) {
+        return Stream.of(MemberManifests.GATEWAY, GatewayObjects.SERVICE)
                 .filter(key -> cluster.get(key).isEmpty())
                 .findFirst()
                 .map(key -> key + " does not exist")
                 .or(() -> AgentRollout.findGatewayBlocker(cluster))
-                .or(() ->
-                        MemberInstallation.findIn(cluster)
-                                .filter(installed -> installed.chosenResolvers().isEmpty())
-                                .flatMap(_ -> cluster.get(MemberManifests.GATEWAY_DNS))
-                                .map(JoinAddresses::resolverBehind)
-                                .filter(new CoreDnsForwarding(cluster)::forwardsElsewhereThan)
-                                .map(resolver ->
-                                        "CoreDNS does not forward clusterset.local to the gateway"
-                                                + " at "
-                                                + resolver));
+                .or(() -> resolverProblem(cluster, MemberManifests.GATEWAY_DNS));
+    }
+
+    /**
+     * Checks that CoreDNS asks the resolver behind a Service, unless the user has chosen others.
+     */
+    private static Optional<String> resolverProblem(ClusterClient cluster, ResourceKey service) {
+        if (MemberInstallation.findIn(cluster)
+                .filter(installed -> installed.chosenResolvers().isEmpty())
+                .isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<String> resolver = cluster.get(service).map(JoinAddresses::resolverBehind);
+        return resolver.isEmpty()
+                ? Optional.of(service + " does not exist")
+                : resolver.filter(new CoreDnsForwarding(cluster)::forwardsElsewhereThan)
+                        .map(address ->
+                                "CoreDNS does not forward clusterset.local to "
+                                        + service.name()
+                                        + " at "
+                                        + address);
     }
 
     private static DoctorFinding checkPermissions(

@@ -102,11 +102,10 @@ public final class MemberJoin {
     public ManifestYaml memberYaml() {
         return new ManifestYaml(
                 "Apply these objects to the member.\n"
-                        + CoreDnsForwarding.instructions(
-                                planner.managedGateway().isPresent()
-                                        ? gatewayResolvers()
-                                        : installation.resolvers()),
-                Stream.concat(memberObjects().stream(), gatewayObjects().stream()).toList());
+                        + CoreDnsForwarding.instructions(resolvers()),
+                Stream.of(memberObjects(), gatewayObjects(), standbyDnsObjects())
+                        .flatMap(List::stream)
+                        .toList());
     }
 
     /** Returns the values for the agent's Helm chart as YAML. */
@@ -175,7 +174,8 @@ public final class MemberJoin {
         if (hasGateway) {
             installGateway(progress);
         } else {
-            forwardsDns = forwardDns(installation.resolvers(), progress);
+            standbyDnsObjects().forEach(cluster::apply);
+            forwardsDns = forwardDns(progress);
         }
         switch (installation.mode()) {
             case Push -> storeToken();
@@ -196,17 +196,21 @@ public final class MemberJoin {
         });
         if (hasGateway) {
             // The gateway answers only now, because it needed the member's registration to start.
-            forwardsDns = forwardDns(gatewayResolvers(), progress);
+            forwardsDns = forwardDns(progress);
             readiness.awaitGatewayAddress();
         }
         if (forwardsDns) {
             readiness.awaitDns();
         }
+        if (!hasStandbyDns() && remove(MemberManifests.standbyDns())) {
+            progress.accept("removed the standby resolver");
+        }
         progress.accept(installation.member() + " is Ready");
     }
 
     /** Returns false if the user must change the cluster DNS. */
-    private boolean forwardDns(List<String> resolvers, Consumer<String> progress) {
+    private boolean forwardDns(Consumer<String> progress) {
+        List<String> resolvers = resolvers();
         Optional<String> manualReason =
                 installation.skipDns()
                         ? Optional.of("--skip-dns is set")
@@ -224,17 +228,34 @@ public final class MemberJoin {
         return manualReason.isEmpty();
     }
 
-    /** Returns the gateway's own resolver, unless the user has chosen others. */
-    private List<String> gatewayResolvers() {
+    /**
+     * Returns the servers for {@code clusterset.local}, in the order in which CoreDNS asks them.
+     * Only control nodes know latencies, so one is first. The standby is second, because each
+     * silent server takes two of a client's five seconds.
+     */
+    private List<String> resolvers() {
+        if (hasStandbyDns()) {
+            List<String> resolvers = new ArrayList<>(installation.resolvers());
+            resolvers.add(1, resolverBehind(MemberManifests.STANDBY_DNS_SERVICE));
+            return resolvers;
+        }
         return installation.chosenResolvers().isEmpty()
-                ? List.of(
-                        cluster.get(MemberManifests.GATEWAY_DNS)
-                                .map(JoinAddresses::resolverBehind)
-                                .orElse(
-                                        "CLUSTER_IP_OF_"
-                                                + MemberManifests.GATEWAY_DNS.name()
-                                                + ":1053"))
+                ? List.of(resolverBehind(MemberManifests.GATEWAY_DNS))
                 : installation.chosenResolvers();
+    }
+
+    private String resolverBehind(ResourceKey service) {
+        return cluster.get(service)
+                .map(JoinAddresses::resolverBehind)
+                .orElse("CLUSTER_IP_OF_" + service.name() + ":1053");
+    }
+
+    private boolean hasStandbyDns() {
+        return planner.managedGateway().isEmpty() && installation.chosenResolvers().isEmpty();
+    }
+
+    private List<Document> standbyDnsObjects() {
+        return hasStandbyDns() ? MemberManifests.standbyDns(installation) : List.of();
     }
 
     private List<Document> gatewayObjects() {
@@ -265,12 +286,18 @@ public final class MemberJoin {
         progress.accept("installed the gateway");
     }
 
-    /** The ServiceAccount comes first and goes last, so it shows that something is left. */
-    private void removeGateway(Consumer<String> progress) {
-        List<ResourceKey> keys =
-                MemberManifests.gateway().stream().map(ClusterClient::keyOf).toList();
-        if (cluster.get(keys.getFirst()).isPresent()) {
+    /** Returns false if nothing is left, which the first object shows because it goes last. */
+    private boolean remove(List<Document> objects) {
+        List<ResourceKey> keys = objects.stream().map(ClusterClient::keyOf).toList();
+        boolean exists = cluster.get(keys.getFirst()).isPresent();
+        if (exists) {
             keys.reversed().forEach(cluster::delete);
+        }
+        return exists;
+    }
+
+    private void removeGateway(Consumer<String> progress) {
+        if (remove(MemberManifests.gateway())) {
             cluster.get(AgentObjects.REPORT)
                     .ifPresent(_ ->
                             cluster.patch(
@@ -281,7 +308,7 @@ public final class MemberJoin {
             progress.accept(
                     "removed the gateway and its resolver; the cluster DNS must now forward"
                             + " clusterset.local to "
-                            + String.join(", ", installation.resolvers()));
+                            + String.join(", ", resolvers()));
         }
     }
 

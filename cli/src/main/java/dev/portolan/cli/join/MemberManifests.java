@@ -39,6 +39,11 @@ public final class MemberManifests {
     static final ResourceKey GATEWAY_DNS =
             new ResourceKey(ResourceType.SERVICES, Namespace.SYSTEM, "portolan-gateway-dns");
 
+    static final ResourceKey STANDBY_DNS =
+            new ResourceKey(ResourceType.DEPLOYMENTS, Namespace.SYSTEM, "portolan-standby-dns");
+    static final ResourceKey STANDBY_DNS_SERVICE =
+            new ResourceKey(ResourceType.SERVICES, Namespace.SYSTEM, STANDBY_DNS.name());
+
     private MemberManifests() {}
 
     /**
@@ -126,6 +131,24 @@ public final class MemberManifests {
                                         .edit(root ->
                                                 root.withObject("/spec/template/spec/containers/1")
                                                         .put("image", settings.image()))
+                                : object)
+                .map(MemberManifests::labelled)
+                .toList();
+    }
+
+    /** Returns the objects of the resolver that stands in for the control nodes, in apply order. */
+    static List<Document> standbyDns() {
+        return loadResource("standby-dns.yaml");
+    }
+
+    /** Returns {@link #standbyDns()} for one member. */
+    static List<Document> standbyDns(MemberInstallation installation) {
+        return standbyDns().stream()
+                .map(object ->
+                        object.kind().equals("Deployment")
+                                ? object.edit(root ->
+                                        root.withObject("/spec/template/spec/containers/0")
+                                                .put("image", installation.image()))
                                 : object)
                 .map(MemberManifests::labelled)
                 .toList();

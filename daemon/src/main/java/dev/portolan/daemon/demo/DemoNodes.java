@@ -164,6 +164,7 @@ record DemoNodes(
                         loopback(wellKnown ? 8443 : 0), files.pki(), serverNames, List.of()),
                 new PortolanConfig.Grpc(loopback(wellKnown ? 8444 : 0)),
                 new PortolanConfig.Console(Optional.of(loopback(wellKnown ? 8445 : 0))),
+                new PortolanConfig.Xds(Optional.empty()),
                 PortolanConfig.Fairness.DEFAULT,
                 SecurityConfig.DEFAULTS,
                 new PortolanConfig.Dns(

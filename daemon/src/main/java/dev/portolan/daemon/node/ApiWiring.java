@@ -39,6 +39,7 @@ import dev.portolan.scheduler.loop.whatif.DecisionReplayer;
 import dev.portolan.scheduler.loop.whatif.SimulatedWhatIf;
 import dev.portolan.scheduler.loop.workload.PlaceableObjects;
 import dev.portolan.telemetry.AdmissionMetrics;
+import dev.portolan.xds.XdsServer;
 
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
@@ -133,6 +134,7 @@ final class ApiWiring {
                         .withAddedRoutes(
                                 List.of(
                                         diffRoute(),
+                                        ServiceRoutesQuery.of(store),
                                         DnsLookupRoute.of(
                                                 dns,
                                                 store,
@@ -182,6 +184,19 @@ final class ApiWiring {
                                 "console",
                                 ConsoleServer.start(
                                         environment.vertx(), endpoint(listen), api.router())));
+    }
+
+    /** Starts the xDS server, unless {@code xds.listen} is off. */
+    void startXds() {
+        config.xds()
+                .listen()
+                .ifPresent(listen ->
+                        lifecycle.add(
+                                "xds",
+                                XdsServer.start(
+                                        environment.vertx(),
+                                        endpoint(listen),
+                                        core.telemetry().controllerPorts())));
     }
 
     private FederatedView startFederatedView() {

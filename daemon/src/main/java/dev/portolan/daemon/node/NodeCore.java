@@ -6,6 +6,7 @@ import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.control.engines.ControlNode;
 import dev.portolan.control.store.QuotaEnforcer;
+import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.scheduler.Scheduler;
@@ -62,6 +63,11 @@ record NodeCore(
 
         NodeTelemetry telemetry =
                 lifecycle.add("telemetry", new NodeTelemetry(config, control, clock));
+        lifecycle.add(
+                "key-rotation",
+                ControllerRuntime.start(
+                        telemetry.controllerPorts().onEveryNode(),
+                        control.keyRotation().map(KeyRotationController::of).stream().toList()));
         QuotaEnforcer quota =
                 StorageQuotas.enforce(config.storage(), control, telemetry.clientStore());
         SchedulingLoopDriver placement =

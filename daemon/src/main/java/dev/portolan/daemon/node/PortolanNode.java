@@ -49,6 +49,7 @@ public final class PortolanNode implements AutoCloseable {
         api = servers.startKubernetesApi(dns);
         grpc = servers.startGrpcApi();
         console = servers.startConsole(api);
+        servers.startXds();
         if (!core.hasStoredState()) {
             core.loops().awaitStarted();
         }

@@ -153,7 +153,8 @@ record MemberServiceReport(
                         ExportedMetadata.NONE,
                         TrafficSettings.DEFAULT,
                         false,
-                        AllowedCallers.ALL));
+                        AllowedCallers.ALL,
+                        List.of()));
     }
 
     /** Encodes all fields except the cluster, which the enclosing record stores. */

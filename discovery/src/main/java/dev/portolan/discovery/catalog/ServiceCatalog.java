@@ -19,6 +19,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.service.GlobalName;
+import dev.portolan.model.service.RouteReference;
 import dev.portolan.model.service.ServiceEndpoint;
 
 import java.util.ArrayList;
@@ -191,14 +192,27 @@ public final class ServiceCatalog {
         return ExporterSelector.order(service, client.origin(), members.paths(), preference);
     }
 
-    /** Returns the exporters that a GlobalName allows, evaluated for a client, best first. */
+    /**
+     * Returns the exporters that a GlobalName allows and that have an address, evaluated for a
+     * client, best first.
+     */
     public List<ExporterSelector.Candidate> candidates(
             GlobalName name, ClientLocation client, RoutingPreference preference) {
         Set<ClusterName> members =
                 name.spec().members().stream()
                         .map(GlobalName.Member::cluster)
                         .collect(Collectors.toSet());
-        return find(new ServiceName(name.namespace(), name.spec().service()))
+        return name.routeKey()
+                .map(RouteReference::reportedAs)
+                .map(route ->
+                        services.findReported(
+                                new ServiceName(name.namespace(), route.name()), this.members))
+                .orElseGet(() -> find(new ServiceName(name.namespace(), name.spec().service())))
+                .map(service ->
+                        service.withExporters(
+                                service.exporters().stream()
+                                        .filter(exporter -> !exporter.gatewayAddresses().isEmpty())
+                                        .toList()))
                 .map(service -> members.isEmpty() ? service : service.restrictedTo(members))
                 .map(service -> candidates(service, client, preference))
                 .orElse(List.of());

@@ -102,6 +102,16 @@ record ServiceTable(
         return found == null ? Optional.empty() : decodeService(name, found, members);
     }
 
+    /** Merges all reports under a name, whether or not they are exported. */
+    Optional<ImportedService> findReported(ServiceName name, MemberRoutingView members) {
+        return Optional.ofNullable(services.find(key(name)))
+                .flatMap(record -> {
+                    skipRevision(record);
+                    var _ = readExportTime(record);
+                    return decodeReports(name, Optional.of(Instant.EPOCH), record, members);
+                });
+    }
+
     /** Returns the revision of a service's last change, or 0 if it is unknown. */
     long lastChangeRevision(ServiceName name) {
         PackedRecordReader found = services.find(key(name));
@@ -148,7 +158,14 @@ record ServiceTable(
     private Optional<ImportedService> decodeService(
             ServiceName name, PackedRecordReader record, MemberRoutingView members) {
         skipRevision(record);
-        Optional<Instant> federationExportedAt = readExportTime(record);
+        return decodeReports(name, readExportTime(record), record, members);
+    }
+
+    private Optional<ImportedService> decodeReports(
+            ServiceName name,
+            Optional<Instant> federationExportedAt,
+            PackedRecordReader record,
+            MemberRoutingView members) {
         List<MemberServiceReport> exporting = new ArrayList<>(2);
         Map<ClusterName, List<String>> importIps = Map.of();
         while (record.hasMore()) {

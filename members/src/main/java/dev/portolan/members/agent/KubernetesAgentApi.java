@@ -98,7 +98,7 @@ public final class KubernetesAgentApi implements MemberAgentApi {
         apply("api/v1", AgentObjects.REPORT, object, FIELD_MANAGER);
     }
 
-    void writeStatus(AgentStatus status) {
+    public void writeStatus(AgentStatus status) {
         writeKey(AgentObjects.STATUS_KEY, status, "-status");
     }
 

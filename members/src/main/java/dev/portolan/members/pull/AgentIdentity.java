@@ -5,6 +5,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.PemKeyCertOptions;
 
@@ -24,8 +25,10 @@ import java.util.Optional;
  * @param certificate PEM; empty before the first registration
  * @param usedTokenDigest the digest of the last join token that the agent used
  */
+@RecordBuilder
 record AgentIdentity(
-        String publicKey, String privateKey, String certificate, String usedTokenDigest) {
+        String publicKey, String privateKey, String certificate, String usedTokenDigest)
+        implements AgentIdentityBuilder.With {
     static final ResourceKey SECRET =
             new ResourceKey(ResourceType.SECRETS, Namespace.SYSTEM, "portolan-agent");
 
@@ -54,10 +57,6 @@ record AgentIdentity(
                                 key,
                                 secret.value("certificate").orElse(""),
                                 secret.value("used-token").orElse("")));
-    }
-
-    AgentIdentity withCertificate(String pem) {
-        return new AgentIdentity(publicKey, privateKey, pem, usedTokenDigest);
     }
 
     Map<String, String> secretValues() {

@@ -1,5 +1,7 @@
 package dev.portolan.model.cluster;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.time.Instant;
 import java.util.Optional;
 
@@ -14,13 +16,15 @@ import java.util.Optional;
  * @param measuredAt the time at which the last probe ended
  * @param rise present while the median has risen too recently to count for placement
  */
+@RecordBuilder
 public record LatencySample(
         ClusterName to,
         double p50Millis,
         double p99Millis,
         int samples,
         Instant measuredAt,
-        Optional<Rise> rise) {
+        Optional<Rise> rise)
+        implements LatencySampleBuilder.With {
 
     /** Creates a sample as an agent measures it. */
     public LatencySample(
@@ -41,9 +45,5 @@ public record LatencySample(
      */
     public double sustainedMillis() {
         return rise.isPresent() ? rise.get().fromMillis() : p50Millis;
-    }
-
-    public LatencySample withRise(Optional<Rise> next) {
-        return new LatencySample(to, p50Millis, p99Millis, samples, measuredAt, next);
     }
 }

@@ -77,7 +77,8 @@ public record MemberCluster(
             String volumeGateImage,
             boolean suspend,
             List<NodeGroup> nodeGroups,
-            Optional<ManagedGateway> managedGateway) {
+            Optional<ManagedGateway> managedGateway,
+            Optional<ServiceMesh> serviceMesh) {
         public Spec {
             nodeGroups = List.copyOf(nodeGroups);
             if (nodeGroups.size() > NodeGroup.MAX_GROUPS) {

@@ -4,6 +4,8 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.workload.Workload;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.List;
 import java.util.Optional;
 
@@ -14,7 +16,9 @@ import java.util.Optional;
  * @param request the requests of one pod, only if they differ from the template's: after overrides,
  *     or while larger ones do not fit
  */
-public record ClusterReplicas(ClusterName cluster, int replicas, Optional<ResourceVector> request) {
+@RecordBuilder
+public record ClusterReplicas(ClusterName cluster, int replicas, Optional<ResourceVector> request)
+        implements ClusterReplicasBuilder.With {
     public ClusterReplicas {
         if (replicas < 0) {
             throw new IllegalArgumentException(
@@ -34,10 +38,6 @@ public record ClusterReplicas(ClusterName cluster, int replicas, Optional<Resour
                 cluster,
                 replicas,
                 pod.equals(workload.request()) ? Optional.empty() : Optional.of(pod));
-    }
-
-    public ClusterReplicas withReplicas(int count) {
-        return new ClusterReplicas(cluster, count, request);
     }
 
     /** Returns the shares without their requests. */

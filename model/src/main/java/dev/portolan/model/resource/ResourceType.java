@@ -38,6 +38,10 @@ public record ResourceType(String group, String plural) implements Comparable<Re
             new ResourceType("apps", "controllerrevisions");
     public static final ResourceType JOBS = new ResourceType("batch", "jobs");
     public static final ResourceType CRON_JOBS = new ResourceType("batch", "cronjobs");
+    public static final ResourceType NETWORK_POLICIES =
+            new ResourceType("networking.k8s.io", "networkpolicies");
+    public static final ResourceType GATEWAYS =
+            new ResourceType("gateway.networking.k8s.io", "gateways");
     public static final ResourceType INGRESSES = new ResourceType("networking.k8s.io", "ingresses");
     public static final ResourceType AUTOSCALERS =
             new ResourceType("autoscaling", "horizontalpodautoscalers");

@@ -3,16 +3,18 @@ package dev.portolan.model.service;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
  * A public or private DNS name outside {@code clusterset.local} for an exported service ({@code
  * portolan.dev/v1alpha1 GlobalName}). It resolves to the gateways of the member clusters that
- * export the service.
+ * export the service, or to the load balancers of a route.
  */
 public record GlobalName(Namespace namespace, String name, Spec spec) {
     public static final String KIND = "GlobalName";
@@ -97,13 +99,18 @@ public record GlobalName(Namespace namespace, String name, Spec spec) {
      * The name and its routing.
      *
      * @param hostname the fully qualified name in lower case, such as {@code shop.example.org}
-     * @param service an exported Service in the same namespace
+     * @param service an exported Service in the same namespace; empty if there is a route
      * @param members the eligible members, in priority order for {@link Strategy#Failover}; empty
      *     for all that export the service
      * @param ttl the TTL of the records in seconds; 30 by default
      */
     public record Spec(
-            String hostname, String service, Strategy strategy, List<Member> members, int ttl) {
+            String hostname,
+            String service,
+            Optional<RouteReference> route,
+            Strategy strategy,
+            List<Member> members,
+            int ttl) {
         private static final Pattern HOSTNAME =
                 Pattern.compile(
                         "(?=.{1,253}$)([a-z0-9_]([a-z0-9-]{0,61}[a-z0-9])?\\.)+"
@@ -121,9 +128,10 @@ public record GlobalName(Namespace namespace, String name, Spec spec) {
                                 + hostname
                                 + "\"");
             }
-            if (service.isEmpty()) {
+            if (service.isEmpty() == route.isEmpty() || service.contains(":")) {
                 throw new IllegalArgumentException(
-                        "service is missing: set it to the name of an exported Service");
+                        "set either service to the name of an exported Service, or route to the"
+                            + " kind and name of an Ingress, HTTPRoute or GRPCRoute");
             }
             strategy = strategy == null ? Strategy.Nearest : strategy;
             members = List.copyOf(members);
@@ -155,6 +163,11 @@ public record GlobalName(Namespace namespace, String name, Spec spec) {
      */
     public static GlobalName read(Document document) {
         return document.decodeCached(GlobalName.class, GlobalName::decode);
+    }
+
+    /** Returns the key of the route in the members, unless the name leads to a Service. */
+    public Optional<ResourceKey> routeKey() {
+        return spec.route().map(route -> route.keyIn(namespace));
     }
 
     private static GlobalName decode(Document document) {

@@ -42,6 +42,8 @@ public record MemberService(Namespace namespace, Spec spec) {
      * @param drained whether new clients go to other members whenever possible
      * @param exportedMetadata the labels and annotations that its exports give to the imports
      * @param externalName whether the Service is of type ExternalName, which cannot be exported
+     * @param loadBalancerHosts the DNS names of a load balancer without IP addresses, which the
+     *     leader resolves to {@code gatewayAddresses}
      */
     @RecordBuilder
     public record Spec(
@@ -63,7 +65,8 @@ public record MemberService(Namespace namespace, Spec spec) {
             ExportedMetadata exportedMetadata,
             TrafficSettings traffic,
             boolean externalName,
-            AllowedCallers allowedCallers)
+            AllowedCallers allowedCallers,
+            List<String> loadBalancerHosts)
             implements MemberServiceSpecBuilder.With {
         public Spec {
             allowedCallers = allowedCallers == null ? AllowedCallers.ALL : allowedCallers;
@@ -72,6 +75,7 @@ public record MemberService(Namespace namespace, Spec spec) {
             clusterIps = List.copyOf(clusterIps);
             importIps = List.copyOf(importIps);
             gatewayAddresses = List.copyOf(gatewayAddresses);
+            loadBalancerHosts = List.copyOf(loadBalancerHosts);
             endpoints = List.copyOf(endpoints);
             labels = ImmutableCopy.of(labels);
             targetPorts = List.copyOf(targetPorts);
@@ -99,7 +103,8 @@ public record MemberService(Namespace namespace, Spec spec) {
                     ExportedMetadata.NONE,
                     TrafficSettings.DEFAULT,
                     false,
-                    AllowedCallers.ALL);
+                    AllowedCallers.ALL,
+                    List.of());
         }
 
         /**

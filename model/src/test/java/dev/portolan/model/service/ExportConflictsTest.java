@@ -229,7 +229,8 @@ class ExportConflictsTest {
                 ExportedMetadata.NONE,
                 TrafficSettings.DEFAULT,
                 false,
-                AllowedCallers.ALL);
+                AllowedCallers.ALL,
+                List.of());
     }
 
     private static MemberService.Spec exportedAt(

@@ -20,7 +20,6 @@ import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.Json;
-import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceRanges;
 import dev.portolan.model.resource.ResourceType;
@@ -29,14 +28,11 @@ import dev.portolan.model.workload.ServiceRef;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.imports.ImportNames;
 import dev.portolan.propagation.imports.ImportPlanner;
-import dev.portolan.propagation.imports.MergedExport;
 import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberInventory;
 import dev.portolan.propagation.observe.MemberView;
 
-import java.util.ArrayDeque;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -46,14 +42,13 @@ import java.util.stream.Stream;
 
 /**
  * The objects that Portolan generates for one member: its imports, its agent's list of peers, its
- * gateway's Secret, and its inventory. A changed service costs the imports of its namespace. No
- * I/O; not thread-safe.
+ * gateway's Secret, and its inventory. No I/O; not thread-safe.
  */
 final class DerivedObjects {
     private final ClusterName name;
     private final LeaderContext leader;
     private final ImportPlanner importPlanner;
-    private final Map<Namespace, Set<ResourceKey>> importKeys = new HashMap<>();
+    private PersistentMap<ResourceKey, Document> imports = PersistentMap.empty();
     private Set<ResourceKey> inventoryKeys = Set.of();
     private Set<MemberInventoryPlan.Warning> inventoryWarnings = Set.of();
     private PersistentMap<ResourceKey, Document> objects = PersistentMap.empty();
@@ -119,22 +114,16 @@ final class DerivedObjects {
                         view.managedObjects());
         Map<ClusterName, MemberCluster> members =
                 Maps.transformValues(snapshot.members(), FederationSnapshot.Member::cluster);
-        PersistentMap<ServiceRef, MergedExport> exported = snapshot.services().exported();
-        var outdated = new ArrayDeque<>(outdatedNamespaces(snapshot, view));
-        Set<Namespace> retried = new HashSet<>();
-        while (!outdated.isEmpty()) {
-            Namespace namespace = outdated.remove();
-            var first = new ServiceRef(namespace, "");
-            var names = exported.keySet().range(first, ref -> ref.namespace().equals(namespace));
-            List<MergedExport> services = names.stream().map(exported::get).toList();
-            Map<ResourceKey, Document> planned =
-                    importPlanner.plan(importer, services, members, leader.clock().instant());
-            importPlanner.releasePorts(importer, namespace, planned).stream()
-                    .filter(retried::add)
-                    .forEach(outdated::add);
-            Set<ResourceKey> keys = replace(importKeys.getOrDefault(namespace, Set.of()), planned);
-            importKeys.compute(namespace, (_, _) -> keys.isEmpty() ? null : keys);
-        }
+        var input =
+                new ImportPlanner.Input(
+                        importer,
+                        snapshot.services().exported(),
+                        members,
+                        leader.clock().instant());
+        var planned = importPlanner.plan(input, outdatedServices(input, snapshot, view));
+        PersistentMap.changedKeys(imports, planned)
+                .forEach(key -> objects = objects.updated(key, planned.find(key)));
+        imports = planned;
         objects = objects.with(AgentObjects.PEERS, peersConfigMap(members.values(), snapshot));
         objects = objects.updated(GatewayObjects.SECRET, gatewaySecret(members.values(), snapshot));
         inventoryKeys = replace(inventoryKeys, inventoryObjects(snapshot, member, view, catalog));
@@ -143,7 +132,8 @@ final class DerivedObjects {
         return objects;
     }
 
-    private Set<Namespace> outdatedNamespaces(FederationSnapshot snapshot, MemberView view) {
+    private Set<ServiceRef> outdatedServices(
+            ImportPlanner.Input input, FederationSnapshot snapshot, MemberView view) {
         boolean affectsAll =
                 !apisOf(view).equals(apisOf(lastView))
                         || PersistentMap.changedKeys(lastSnapshot.members(), snapshot.members())
@@ -151,22 +141,19 @@ final class DerivedObjects {
                                 .anyMatch(member ->
                                         !fieldsIn(lastSnapshot, member)
                                                 .equals(fieldsIn(snapshot, member)));
-        Set<Namespace> namespaces =
+        Set<ServiceRef> services =
                 new HashSet<>(
-                        PersistentSet.changedElements(lastView.namespaces(), view.namespaces()));
-        PersistentMap.changedKeys(
-                        lastSnapshot.services().exported(), snapshot.services().exported())
-                .forEach(service -> namespaces.add(service.namespace()));
+                        PersistentMap.changedKeys(
+                                lastSnapshot.services().exported(), input.exported()));
+        PersistentSet.changedElements(lastView.namespaces(), view.namespaces())
+                .forEach(namespace -> services.addAll(input.exportedIn(namespace)));
         PersistentMap.changedKeys(lastView.managedObjects(), view.managedObjects()).stream()
                 .flatMap(key -> importsOf(key, lastView, view))
-                .forEach(service -> namespaces.add(service.namespace()));
+                .forEach(services::add);
         if (affectsAll) {
-            snapshot.services()
-                    .exported()
-                    .keySet()
-                    .forEach(service -> namespaces.add(service.namespace()));
+            services.addAll(input.exported().keySet());
         }
-        return namespaces;
+        return services;
     }
 
     private static Optional<List<Object>> fieldsIn(FederationSnapshot snapshot, ClusterName name) {

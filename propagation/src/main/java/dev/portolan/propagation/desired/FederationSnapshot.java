@@ -13,6 +13,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.service.MemberService;
 import dev.portolan.model.workload.ServiceRef;
 import dev.portolan.propagation.ExportSettings;
 import dev.portolan.propagation.apply.DesiredObject;
@@ -26,6 +27,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The control cluster's objects at one revision, and what follows from them for the members.
@@ -77,13 +80,37 @@ public record FederationSnapshot(
      *     members
      * @param exported the services available for import
      * @param externalNames the services that are of type ExternalName in a member
+     * @param routes the Ingresses and routes that GlobalNames lead to
      */
     public record Services(
             PersistentMap<ServiceRef, ExportSettings> exports,
             PersistentMap<ServiceRef, MergedExport> exported,
-            PersistentSet<ServiceRef> externalNames) {
+            PersistentSet<ServiceRef> externalNames,
+            PersistentSet<ResourceKey> routes) {
         static final Services NONE =
-                new Services(PersistentMap.empty(), PersistentMap.empty(), PersistentSet.empty());
+                new Services(
+                        PersistentMap.empty(),
+                        PersistentMap.empty(),
+                        PersistentSet.empty(),
+                        PersistentSet.empty());
+
+        /** Reads one exported service from a node's own state. */
+        public static Optional<MergedExport> read(
+                ResourceStore store, ServiceRef service, Set<ClusterName> members) {
+            Map<ResourceKey, StoredObject> objects = new HashMap<>();
+            Stream.concat(
+                            Stream.of(service.key(ResourceType.SERVICE_EXPORTS)),
+                            members.stream()
+                                    .map(member ->
+                                            MemberService.key(
+                                                    service.namespace(), service.name(), member)))
+                    .flatMap(key -> store.get(key, ReadConsistency.LOCAL).stream())
+                    .forEach(object -> objects.put(object.key(), object));
+            return new ServiceIndex()
+                    .update(PersistentMap.copyOf(objects), objects.keySet())
+                    .exported()
+                    .find(service);
+        }
     }
 
     /** Reads a whole store, not atomically across types. */

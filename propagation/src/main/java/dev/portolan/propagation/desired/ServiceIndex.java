@@ -1,13 +1,17 @@
 package dev.portolan.propagation.desired;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import com.google.common.collect.Table;
 import com.google.common.collect.TreeBasedTable;
 
 import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.collection.PersistentSet;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.service.GlobalName;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.workload.ServiceRef;
 import dev.portolan.propagation.ExportSettings;
@@ -29,6 +33,8 @@ final class ServiceIndex {
     private final Map<ResourceKey, ServiceRef> serviceOfReport = new HashMap<>();
     private final Table<ServiceRef, ResourceKey, MergedExport.ReportedService> reports =
             TreeBasedTable.create();
+    private final Map<ResourceKey, ResourceKey> routeOfName = new HashMap<>();
+    private final Multiset<ResourceKey> routes = HashMultiset.create();
     private FederationSnapshot.Services services = FederationSnapshot.Services.NONE;
 
     FederationSnapshot.Services update(
@@ -39,11 +45,34 @@ final class ServiceIndex {
                 outdated.add(new ServiceRef(key.namespace(), key.name()));
             } else if (key.type().equals(ResourceType.MEMBER_SERVICES)) {
                 replaceReport(key, objects.find(key), outdated);
+            } else if (key.type().equals(ResourceType.GLOBAL_NAMES)) {
+                replaceRoute(key, objects.find(key));
             }
         }
         outdated.forEach(
                 service -> merge(service, objects.find(service.key(ResourceType.SERVICE_EXPORTS))));
         return services;
+    }
+
+    private void replaceRoute(ResourceKey name, Optional<StoredObject> stored) {
+        PersistentSet<ResourceKey> named = services.routes();
+        ResourceKey before = routeOfName.remove(name);
+        if (before != null) {
+            routes.remove(before);
+            named = named.updated(before, routes.contains(before));
+        }
+        ResourceKey after =
+                stored.flatMap(object -> StoredObjects.parse(object, GlobalName::read))
+                        .flatMap(GlobalName::routeKey)
+                        .orElse(null);
+        if (after != null) {
+            routeOfName.put(name, after);
+            routes.add(after);
+            named = named.updated(after, true);
+        }
+        services =
+                new FederationSnapshot.Services(
+                        services.exports(), services.exported(), services.externalNames(), named);
     }
 
     private void replaceReport(
@@ -92,6 +121,7 @@ final class ServiceIndex {
                 new FederationSnapshot.Services(
                         services.exports().updated(service, settings),
                         services.exported().updated(service, merged),
-                        services.externalNames().updated(service, isExternal));
+                        services.externalNames().updated(service, isExternal),
+                        services.routes());
     }
 }

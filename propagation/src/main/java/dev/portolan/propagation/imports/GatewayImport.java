@@ -3,7 +3,6 @@ package dev.portolan.propagation.imports;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
-import com.google.common.net.InetAddresses;
 
 import dev.portolan.members.gateway.GatewayObjects;
 import dev.portolan.model.cluster.ClusterName;
@@ -15,9 +14,7 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.ServicePort;
-import dev.portolan.model.service.TrafficSettings;
 
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -68,7 +65,7 @@ final class GatewayImport {
     /**
      * Plans the routes, and allocates their ports.
      *
-     * @param namespaceBytes the sum of {@link #bytes} over the namespace's services so far
+     * @param namespaceBytes the sum of {@link #bytes} over the namespace's other services
      */
     GatewayImport(
             MergedExport service,
@@ -98,8 +95,8 @@ final class GatewayImport {
      * Returns true if the member's gateway carries the service. That does not depend on its
      * exporters, so that its address stays.
      */
-    static boolean appliesTo(MergedExport service, ImportPlanner.Importer importer) {
-        return importer.member().gatewayStatus().isPresent()
+    static boolean appliesTo(MergedExport service, MemberCluster importer) {
+        return importer.gatewayStatus().isPresent()
                 && (service.headless()
                         || service.resolution().traffic().internalTrafficPolicy().equals("Cluster"))
                 && service.resolution().ports().stream().anyMatch(GatewayImport::isTcp);
@@ -200,16 +197,9 @@ final class GatewayImport {
                                 .limit(1)
                                 .map(ip -> new HostPort(ip, port.port()))
                         : new ImportedSlices(service, importer.member(), members, Map.of())
-                                .readyAddresses(exporter, port)
-                                .filter(address ->
-                                        TrafficSettings.familyOf(address.host())
-                                                .equals(
-                                                        service.resolution()
-                                                                .traffic()
-                                                                .ipFamilies()
-                                                                .getFirst()));
+                                .readyAddresses(exporter, port);
         return addresses
-                .filter(address -> isEndpointAddress(address.host()))
+                .filter(address -> ImportRoutes.isEndpointAddress(address.host()))
                 .limit(MAX_ADDRESSES)
                 .toList();
     }
@@ -225,7 +215,7 @@ final class GatewayImport {
         // all.
         Map<String, ServiceEndpoint> pods = new TreeMap<>();
         exporter.endpoints().stream()
-                .filter(pod -> isEndpointAddress(pod.address()))
+                .filter(pod -> ImportRoutes.isEndpointAddress(pod.address()))
                 .forEach(pod ->
                         pods.merge(
                                 pod.hostname().orElse(pod.address()),
@@ -286,7 +276,7 @@ final class GatewayImport {
             String id = idOf(destination, port);
             OptionalInt allocated =
                     ports.allocate(
-                            service.service().namespace(),
+                            service.service(),
                             id,
                             ImportNames.routeKey(ResourceType.SERVICES, destination));
             isIncomplete |= allocated.isEmpty();
@@ -355,19 +345,7 @@ final class GatewayImport {
         return ImportNames.routeId(destination + ":" + port);
     }
 
-    private static boolean isTcp(ServicePort port) {
+    static boolean isTcp(ServicePort port) {
         return port.protocol().equals("TCP") && port.hasValidNumber();
-    }
-
-    /**
-     * Applies Kubernetes' rule for endpoints, so that no report leads a gateway to itself or to a
-     * cloud's metadata service.
-     */
-    private static boolean isEndpointAddress(String address) {
-        if (address.contains("%") || !InetAddresses.isInetAddress(address)) {
-            return false;
-        }
-        InetAddress ip = InetAddresses.forString(address);
-        return !ip.isLoopbackAddress() && !ip.isLinkLocalAddress() && !ip.isAnyLocalAddress();
     }
 }

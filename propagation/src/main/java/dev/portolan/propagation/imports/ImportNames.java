@@ -24,6 +24,11 @@ public final class ImportNames {
     /** Label of derived EndpointSlices: the cluster that exports (KEP-1645). */
     public static final String SOURCE_CLUSTER = "multicluster.kubernetes.io/source-cluster";
 
+    /**
+     * Replaces {@link #SERVICE_NAME} on a mesh's backends, so that DNS does not count them twice.
+     */
+    private static final String BACKEND_OF = "portolan.dev/backend-of";
+
     private static final String PREFIX = "portolan-import-";
     private static final int MAX_SERVICE_NAME_LENGTH = 63;
     private static final int DIGEST_LENGTH = 16;
@@ -85,6 +90,7 @@ public final class ImportNames {
         }
         if (!object.namespace().equals(Namespace.SYSTEM)) {
             return object.optionalText("metadata", "labels", SERVICE_NAME)
+                    .or(() -> object.optionalText("metadata", "labels", BACKEND_OF))
                     .map(name -> new ServiceRef(object.namespace(), name));
         }
         String[] parts =
@@ -97,6 +103,7 @@ public final class ImportNames {
     /** Returns the import whose virtual IPs a Service provides. */
     public static Optional<ServiceRef> addressedBy(Document service) {
         return importedBy(service)
+                .filter(_ -> !service.has("metadata", "labels", BACKEND_OF))
                 .filter(imported ->
                         imported.namespace().equals(service.namespace())
                                 || service.name()
@@ -132,6 +139,22 @@ public final class ImportNames {
                         .put("name", key.name());
         metadata.putObject("labels").put(ManagedMetadata.DERIVED, "import");
         metadata.putObject("annotations").put(ManagedMetadata.DESTINATION, destination);
+        return object;
+    }
+
+    /** Returns the name of a Service or slice with one part of an import's endpoints. */
+    static String backendName(ServiceRef imported, String part) {
+        return "portolan-backend-" + routeId(imported + "/" + part);
+    }
+
+    /** Replaces an object's metadata by that of a mesh's backend. */
+    static ObjectNode asBackend(ObjectNode object, ServiceRef imported, String part) {
+        object.putObject("metadata")
+                .put("namespace", imported.namespace().name())
+                .put("name", backendName(imported, part))
+                .putObject("labels")
+                .put(ManagedMetadata.DERIVED, "import")
+                .put(BACKEND_OF, imported.name());
         return object;
     }
 }

@@ -1,6 +1,9 @@
 package dev.portolan.propagation.imports;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Multimaps;
+import com.google.common.collect.Table;
 
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
@@ -18,20 +21,25 @@ import dev.portolan.model.workload.ServiceRef;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * Plans the objects that a member needs for each exported service: a ServiceImport, its
  * EndpointSlices and, unless it is headless, a {@link DerivedService}. With a managed gateway, a
- * {@link GatewayImport} provides the Services. No I/O; for one thread.
+ * {@link GatewayImport} provides the Services.
+ *
+ * <p>A change costs one service. Only a namespace that exceeds a limit is planned as a whole, in
+ * the order of its names, so that every leader leaves out the same services. No I/O; for one
+ * thread.
  */
 public final class ImportPlanner {
     /** The types of the objects that make up an import. */
@@ -40,7 +48,10 @@ public final class ImportPlanner {
                     ResourceType.SERVICE_IMPORTS,
                     ResourceType.SERVICES,
                     ResourceType.CONFIG_MAPS,
-                    ResourceType.ENDPOINT_SLICES);
+                    ResourceType.ENDPOINT_SLICES,
+                    MeshImport.SERVICE_ENTRIES,
+                    MeshImport.DESTINATION_RULES,
+                    MeshImport.LINKERD_ROUTES);
 
     /** The supported API versions of ServiceImport, newest first. */
     private static final List<String> IMPORT_VERSIONS =
@@ -56,7 +67,8 @@ public final class ImportPlanner {
 
     private final long maxBytesPerNamespace;
     private final Consumer<Namespace> onFrozen;
-    private final Set<Namespace> frozenNamespaces = new HashSet<>();
+    private final Map<Namespace, NamespaceImports> namespaces = new HashMap<>();
+    private PersistentMap<ResourceKey, Document> objects = PersistentMap.empty();
 
     /** Absent until a service uses the managed gateway. */
     private @Nullable RoutePorts ports;
@@ -119,52 +131,118 @@ public final class ImportPlanner {
     }
 
     /**
-     * Returns the import objects that the member should have, with federation label and digest.
+     * The state from which imports are planned.
      *
-     * @param mergedExports all exported services of one or more namespaces
      * @param members all members of the federation
      */
-    public Map<ResourceKey, Document> plan(
+    public record Input(
             Importer importer,
-            List<MergedExport> mergedExports,
+            PersistentMap<ServiceRef, MergedExport> exported,
             Map<ClusterName, MemberCluster> members,
             Instant now) {
-        Map<ResourceKey, Document> derived = new HashMap<>();
-        long maxBytes = maxBytesPerNamespace / Math.max(MIN_BUDGET_DIVISOR, members.size());
-        Map<Namespace, Long> bytes = new HashMap<>();
-        Set<Namespace> oversized = new HashSet<>();
-        Map<Namespace, Long> routeBytes = new HashMap<>();
-        for (MergedExport service : mergedExports) {
-            Namespace namespace = service.service().namespace();
-            if (namespace.isSystem()
-                    || !importer.namespaces().contains(namespace)
-                    || oversized.contains(namespace)) {
-                continue;
-            }
-            Optional<GatewayImport> gateway =
-                    planGateway(service, importer, members, routeBytes.getOrDefault(namespace, 0L));
-            gateway.ifPresent(routes -> routeBytes.merge(namespace, routes.bytes(), Long::sum));
-            Map<ResourceKey, Document> objects =
-                    objectsOf(service, gateway, importer, members, now);
-            derived.putAll(objects);
-            long addedBytes = objects.values().stream().mapToLong(Document::treeBytes).sum();
-            if (bytes.merge(namespace, addedBytes, Long::sum) > maxBytes) {
-                oversized.add(namespace);
-                freeze(namespace, importer, derived);
-            }
+        public List<ServiceRef> exportedIn(Namespace namespace) {
+            return exported.keySet()
+                    .range(
+                            new ServiceRef(namespace, ""),
+                            service -> service.namespace().equals(namespace));
         }
-        mergedExports.forEach(service -> frozenNamespaces.remove(service.service().namespace()));
-        frozenNamespaces.addAll(oversized);
-        return derived;
+    }
+
+    private record Plan(Map<ResourceKey, Document> objects, long routeBytes) {
+        static final Plan NONE = new Plan(Map.of(), 0);
+
+        long bytes() {
+            return objects.values().stream().mapToLong(Document::treeBytes).sum();
+        }
+    }
+
+    private static final class NamespaceImports {
+        final Map<ServiceRef, Plan> plans = new HashMap<>();
+        long bytes;
+        long routeBytes;
+        boolean exceedsLimit;
+        boolean isFrozen;
     }
 
     /**
-     * Frees the gateway's ports that a namespace no longer needs, and returns the namespaces that
-     * have waited for one.
+     * Returns all import objects that the member should have, with federation label and digest.
+     *
+     * @param changed the services whose input differs from that of the last call
      */
-    public Set<Namespace> releasePorts(
-            Importer importer, Namespace namespace, Map<ResourceKey, Document> planned) {
-        return ports == null ? Set.of() : ports.release(namespace, planned, importer.liveObjects());
+    public PersistentMap<ResourceKey, Document> plan(Input input, Set<ServiceRef> changed) {
+        Multimaps.index(new TreeSet<>(changed), ServiceRef::namespace)
+                .asMap()
+                .forEach((namespace, services) -> update(input, namespace, services));
+        if (ports != null) {
+            Set<Namespace> waiting = new TreeSet<>();
+            for (ServiceRef service : changed) {
+                waiting.addAll(ports.release(service, objects, input.importer().liveObjects()));
+            }
+            waiting.forEach(namespace -> update(input, namespace, List.of()));
+        }
+        return objects;
+    }
+
+    private void update(Input input, Namespace namespace, Collection<ServiceRef> changed) {
+        NamespaceImports imports =
+                namespaces.computeIfAbsent(namespace, _ -> new NamespaceImports());
+        if (imports.exceedsLimit
+                || !planWithinBudget(input, imports, changed)
+                || imports.exceedsLimit) {
+            clear(imports);
+            imports.exceedsLimit = false;
+            if (planWithinBudget(input, imports, input.exportedIn(namespace))) {
+                imports.isFrozen = false;
+            } else {
+                freeze(namespace, input.importer(), imports);
+            }
+        }
+        if (imports.plans.isEmpty() && !imports.exceedsLimit) {
+            namespaces.remove(namespace);
+        }
+    }
+
+    /** Returns false as soon as the namespace exceeds its memory budget. */
+    private boolean planWithinBudget(
+            Input input, NamespaceImports imports, Collection<ServiceRef> services) {
+        Importer importer = input.importer();
+        for (ServiceRef name : services) {
+            replace(imports, name, Plan.NONE);
+            MergedExport service = input.exported().get(name);
+            if (service == null
+                    || name.namespace().isSystem()
+                    || !importer.namespaces().contains(name.namespace())) {
+                continue;
+            }
+            Optional<GatewayImport> gateway =
+                    planGateway(service, importer, input.members(), imports.routeBytes);
+            imports.exceedsLimit |= gateway.filter(GatewayImport::isIncomplete).isPresent();
+            replace(
+                    imports,
+                    name,
+                    new Plan(
+                            objectsOf(service, gateway, importer, input.members(), input.now()),
+                            gateway.map(GatewayImport::bytes).orElse(0L)));
+            if (imports.bytes
+                    > maxBytesPerNamespace / Math.max(MIN_BUDGET_DIVISOR, input.members().size())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void replace(NamespaceImports imports, ServiceRef service, Plan plan) {
+        Plan before = imports.plans.getOrDefault(service, Plan.NONE);
+        before.objects().keySet().forEach(key -> objects = objects.without(key));
+        plan.objects().forEach((key, object) -> objects = objects.with(key, object));
+        imports.plans.compute(service, (_, _) -> plan.objects().isEmpty() ? null : plan);
+        imports.bytes += plan.bytes() - before.bytes();
+        imports.routeBytes += plan.routeBytes() - before.routeBytes();
+    }
+
+    private void clear(NamespaceImports imports) {
+        List.copyOf(imports.plans.keySet())
+                .forEach(service -> replace(imports, service, Plan.NONE));
     }
 
     private Optional<GatewayImport> planGateway(
@@ -172,7 +250,7 @@ public final class ImportPlanner {
             Importer importer,
             Map<ClusterName, MemberCluster> members,
             long namespaceBytes) {
-        if (!GatewayImport.appliesTo(service, importer)) {
+        if (!GatewayImport.appliesTo(service, importer.member())) {
             return Optional.empty();
         }
         if (ports == null) {
@@ -185,23 +263,22 @@ public final class ImportPlanner {
      * Replaces a namespace's planned imports with the member's existing ones, so that they are
      * neither updated nor deleted.
      */
-    private void freeze(
-            Namespace namespace, Importer importer, Map<ResourceKey, Document> derived) {
-        Predicate<Document> belongs =
-                object ->
-                        ImportNames.importedBy(object)
-                                .filter(service -> service.namespace().equals(namespace))
-                                .isPresent();
-        derived.values().removeIf(belongs);
+    private void freeze(Namespace namespace, Importer importer, NamespaceImports imports) {
+        Table<ServiceRef, ResourceKey, Document> existing = HashBasedTable.create();
         for (ResourceKey key :
                 Stream.of(namespace, Namespace.SYSTEM).flatMap(importer::liveKeysIn).toList()) {
-            Optional.ofNullable(importer.liveObjects().get(key))
-                    .filter(belongs)
-                    .ifPresent(live -> derived.put(key, live));
+            Document live = Objects.requireNonNull(importer.liveObjects().get(key));
+            ImportNames.importedBy(live)
+                    .filter(service -> service.namespace().equals(namespace))
+                    .ifPresent(service -> existing.put(service, key, live));
         }
-        if (!frozenNamespaces.contains(namespace)) {
+        clear(imports);
+        existing.rowMap().forEach((service, live) -> replace(imports, service, new Plan(live, 0)));
+        if (!imports.isFrozen) {
             onFrozen.accept(namespace);
         }
+        imports.isFrozen = true;
+        imports.exceedsLimit = true;
     }
 
     private Map<ResourceKey, Document> objectsOf(
@@ -217,7 +294,8 @@ public final class ImportPlanner {
                         importer.member(),
                         members,
                         gateway.map(GatewayImport::proxiedPods).orElse(Map.of()));
-        for (ObjectNode slice : slices.build()) {
+        List<ObjectNode> built = slices.build();
+        for (ObjectNode slice : built) {
             gateway.flatMap(routes -> routes.bypass(slice))
                     .ifPresent(copy -> put(derived, ResourceType.ENDPOINT_SLICES, copy));
             addOwner(slice, importer, service.service());
@@ -229,7 +307,8 @@ public final class ImportPlanner {
                     .ifPresent(object -> put(derived, ResourceType.CONFIG_MAPS, object));
             gateway.get().services().forEach(object -> put(derived, ResourceType.SERVICES, object));
         } else if (!service.headless()) {
-            put(derived, ResourceType.SERVICES, DerivedService.build(service));
+            MeshImport.objectsOf(service, built, importer, members)
+                    .forEach((type, object) -> put(derived, type, object));
         }
         ServiceRef name = service.service();
         ResourceKey addressKey =

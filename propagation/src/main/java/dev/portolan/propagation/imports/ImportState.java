@@ -127,7 +127,8 @@ record ImportState(
                 "there is no route to the endpoints in "
                         + MessageText.list(unroutable)
                         + ": give the members the same spec.podNetwork, or managed gateways with an"
-                        + " address, or give the Service a load balancer";
+                        + " address, or give the Service a load balancer whose name the control"
+                        + " nodes can resolve";
         return Condition.of(READY, usable, usable ? READY : "NoRoute", message, since);
     }
 }

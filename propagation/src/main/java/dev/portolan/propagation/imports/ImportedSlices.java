@@ -118,10 +118,15 @@ final class ImportedSlices {
         return slices;
     }
 
-    /** Returns the ready addresses to which the slices of an exporter lead for one of its ports. */
+    /**
+     * Returns the ready addresses to which the slices of an exporter lead for one of its ports, in
+     * the service's primary IP family.
+     */
     Stream<HostPort> readyAddresses(MemberService.Spec exporter, ServicePort port) {
+        String family = service.resolution().traffic().ipFamilies().getFirst();
         return targets(exporter).stream()
                 .filter(ServiceEndpoint::ready)
+                .filter(endpoint -> TrafficSettings.familyOf(endpoint.address()).equals(family))
                 .flatMap(endpoint ->
                         port
                                 .findSameName(listeningPorts(exporter, endpoint))

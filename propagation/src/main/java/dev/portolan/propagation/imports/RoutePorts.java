@@ -2,7 +2,9 @@ package dev.portolan.propagation.imports;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Table;
 
@@ -12,6 +14,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceRanges;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.workload.ServiceRef;
 
 import java.util.HashSet;
 import java.util.Map;
@@ -30,7 +33,8 @@ final class RoutePorts {
 
     private record Allocation(ResourceKey service, int port) {}
 
-    private final Table<Namespace, String, Allocation> allocations = HashBasedTable.create();
+    private final Table<ServiceRef, String, Allocation> allocations = HashBasedTable.create();
+    private final Multiset<Namespace> counts = HashMultiset.create();
     private final Set<Integer> used = new HashSet<>();
     private final Set<Namespace> waiting = new HashSet<>();
     private int cursor;
@@ -47,8 +51,9 @@ final class RoutePorts {
                             if (number >= ServiceRoutes.FIRST_PORT
                                     && number < ServiceRoutes.FIRST_PORT + ServiceRoutes.PORTS
                                     && used.add(number)) {
+                                counts.add(imported.namespace());
                                 allocations.put(
-                                        imported.namespace(),
+                                        imported,
                                         port.path("name").asText(),
                                         new Allocation(key, number));
                             }
@@ -63,8 +68,9 @@ final class RoutePorts {
      *
      * @param service the Service that will lead to the port
      */
-    OptionalInt allocate(Namespace namespace, String route, ResourceKey service) {
-        Allocation known = allocations.get(namespace, route);
+    OptionalInt allocate(ServiceRef imported, String route, ResourceKey service) {
+        Namespace namespace = imported.namespace();
+        Allocation known = allocations.get(imported, route);
         if (known != null) {
             return OptionalInt.of(known.port());
         }
@@ -76,21 +82,22 @@ final class RoutePorts {
         do {
             cursor = (cursor + 1) % ServiceRoutes.PORTS;
         } while (!used.add(ServiceRoutes.FIRST_PORT + cursor));
+        counts.add(namespace);
         allocations.put(
-                namespace, route, new Allocation(service, ServiceRoutes.FIRST_PORT + cursor));
+                imported, route, new Allocation(service, ServiceRoutes.FIRST_PORT + cursor));
         return OptionalInt.of(ServiceRoutes.FIRST_PORT + cursor);
     }
 
     /**
-     * Frees the ports of a namespace to which neither a planned nor a live Service leads.
+     * Frees the ports of an import to which neither a planned nor a live Service leads.
      *
      * @return the namespaces that have lacked a port, and can get one now
      */
     Set<Namespace> release(
-            Namespace namespace,
+            ServiceRef imported,
             Map<ResourceKey, Document> planned,
             Map<ResourceKey, Document> live) {
-        Map<String, Allocation> own = allocations.row(namespace);
+        Map<String, Allocation> own = allocations.row(imported);
         Set<String> needed =
                 own.values().stream()
                         .map(Allocation::service)
@@ -104,6 +111,7 @@ final class RoutePorts {
                         .collect(Collectors.toSet());
         Map<String, Allocation> unused = Maps.filterKeys(own, route -> !needed.contains(route));
         unused.values().forEach(allocation -> used.remove(allocation.port()));
+        counts.remove(imported.namespace(), unused.size());
         unused.clear();
         Set<Namespace> served = Set.copyOf(Sets.filter(waiting, this::hasRoom));
         waiting.removeAll(served);
@@ -111,7 +119,6 @@ final class RoutePorts {
     }
 
     private boolean hasRoom(Namespace namespace) {
-        return allocations.row(namespace).size() < MAX_PER_NAMESPACE
-                && used.size() < ServiceRoutes.PORTS;
+        return counts.count(namespace) < MAX_PER_NAMESPACE && used.size() < ServiceRoutes.PORTS;
     }
 }

@@ -108,6 +108,7 @@ final class CachedFields {
             }
         }
         ContainerTrouble.retain(pod, root);
+        PodIdentity.retain(pod, root);
         UsedObjectIndex.retain(ResourceType.PODS, pod, root);
         OrphanedPods.retain(ResourceType.PODS, pod, root);
         return Document.wrap(root);

@@ -293,11 +293,13 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
     /**
      * The control cluster's state that an observation depends on.
      *
+     * @param routes the Ingresses and routes that GlobalNames lead to
      * @param appliedTypes additional types of which the member may hold propagated objects
      */
     public record Context(
             DesiredState desiredState,
             Map<ServiceRef, ExportSettings> exports,
+            Set<ResourceKey> routes,
             Optional<Gateway> gateway,
             Set<ResourceType> appliedTypes,
             AdoptionScope adoption) {}
@@ -331,6 +333,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                                 snapshot,
                                 context.desiredState(),
                                 context.exports(),
+                                context.routes(),
                                 context.gateway(),
                                 version,
                                 connection.catalog().kinds()));
@@ -352,21 +355,29 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
         return true;
     }
 
-    /** Custom workloads are watched like built-in ones: all of them, since any may be adoptable. */
+    /**
+     * Custom workloads are watched like built-in ones: all of them, since any may be adoptable. So
+     * are the routes of GlobalNames, which need not be propagated.
+     */
     private void watchPropagatedTypes(Context context, WorkloadRules rules) {
         PersistentMap<ResourceType, CustomKind> kinds = context.desiredState().customKinds();
         connection.preferStorageVersions(kinds);
-        Set<ResourceType> workloads =
-                Sets.filter(rules.kinds().keySet(), type -> rules.interpreter(type).isPresent());
+        Set<ResourceType> routes = RouteReports.typesOf(context.routes());
+        Set<ResourceType> unfiltered =
+                Sets.union(
+                        routes,
+                        Sets.filter(
+                                rules.kinds().keySet(),
+                                type -> rules.interpreter(type).isPresent()));
         for (ResourceType type :
                 Sets.union(
-                        workloads,
+                        unfiltered,
                         Sets.union(context.appliedTypes(), context.desiredState().types()))) {
             Map<String, String> labels =
-                    workloads.contains(type) || DesiredObject.isWorkload(type)
+                    unfiltered.contains(type) || DesiredObject.isWorkload(type)
                             ? Map.of()
                             : federationSelector();
-            if (kinds.containsKey(type) && !alwaysWatches(type)) {
+            if ((kinds.containsKey(type) || routes.contains(type)) && !alwaysWatches(type)) {
                 watches.dropIfOutdated(type, labels);
             }
             watch(type, labels, SyncRequirement.OPTIONAL);

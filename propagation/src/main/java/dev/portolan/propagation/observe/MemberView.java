@@ -15,6 +15,7 @@ import dev.portolan.propagation.apply.MemberFacts;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -29,7 +30,7 @@ import java.util.Set;
  * @param observed whether the member's objects have been read since this node became the leader
  * @param managedObjects the member's objects that this federation manages
  * @param localObjects its ServiceExports and ClusterProperties, whoever wrote them, and the
- *     Namespaces that this federation has created
+ *     Namespaces and the NetworkPolicies for remote peers that this federation has created
  * @param derivedObjects the objects that Portolan generates for it; empty until this leader has
  * @param problems the reason for each object whose write failed or is deferred
  * @param findings the writes that the propagation controls prevent
@@ -37,6 +38,7 @@ import java.util.Set;
  * @param planned whether this leader has planned all objects of the member once
  * @param onCordonedNodes the workloads with a pod that a node drain has yet to evict
  * @param truncatedNamespaces the namespaces of which the caches have dropped objects
+ * @param pods the pods of each workload that this federation manages
  */
 @RecordBuilder
 public record MemberView(
@@ -58,7 +60,8 @@ public record MemberView(
         Map<String, String> retainedNamespaces,
         boolean planned,
         Set<ResourceKey> onCordonedNodes,
-        Set<Namespace> truncatedNamespaces)
+        Set<Namespace> truncatedNamespaces,
+        Map<ResourceKey, List<PodIdentity>> pods)
         implements MemberViewBuilder.With {
     public MemberView {
         namespaces = PersistentSet.copyOf(namespaces);
@@ -72,6 +75,7 @@ public record MemberView(
         retainedNamespaces = PersistentMap.copyOf(retainedNamespaces);
         onCordonedNodes = PersistentSet.copyOf(onCordonedNodes);
         truncatedNamespaces = Set.copyOf(truncatedNamespaces);
+        pods = PersistentMap.copyOf(pods);
     }
 
     /** The part of a view that comes from the member's objects. */
@@ -83,7 +87,8 @@ public record MemberView(
             Map<ResourceKey, Document> localObjects,
             Map<ServiceRef, MemberService> services,
             MemberFacts facts,
-            Set<ResourceKey> onCordonedNodes) {}
+            Set<ResourceKey> onCordonedNodes,
+            Map<ResourceKey, List<PodIdentity>> pods) {}
 
     static MemberView unknown(ClusterName member) {
         return new MemberView(
@@ -105,7 +110,8 @@ public record MemberView(
                 Map.of(),
                 false,
                 Set.of(),
-                Set.of());
+                Set.of(),
+                Map.of());
     }
 
     public boolean isReady() {
@@ -148,6 +154,7 @@ public record MemberView(
                         .localObjects(observation.localObjects())
                         .services(observation.services())
                         .onCordonedNodes(observation.onCordonedNodes())
+                        .pods(observation.pods())
                         .facts(observation.facts());
         return switch (observation.inventory()) {
             case MemberInventory.Valid(MemberInventory valid) ->

@@ -2,6 +2,7 @@ package dev.portolan.propagation.observe;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
 
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
@@ -18,6 +19,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.service.MemberService;
+import dev.portolan.model.service.RouteReference;
 import dev.portolan.model.workload.ServiceRef;
 import dev.portolan.propagation.ExportSettings;
 import dev.portolan.propagation.apply.ClaimRetention;
@@ -42,12 +44,14 @@ import java.util.stream.Stream;
 final class MemberViewUpdater {
     /**
      * @param exports the federation-wide service exports
+     * @param routes the Ingresses and routes to report
      * @param version the Kubernetes version from {@code /version}
      */
     record Input(
             MemberSnapshot snapshot,
             DesiredState desiredState,
             Map<ServiceRef, ExportSettings> exports,
+            Set<ResourceKey> routes,
             Optional<Gateway> gateway,
             String version,
             Set<String> apis) {}
@@ -57,6 +61,7 @@ final class MemberViewUpdater {
     private final WorkloadRules rules;
     private final ToIntFunction<List<Document>> readyLimit;
     private final AdoptableIndex adoptable;
+    private final RouteReports routes;
     private final OrphanIndex orphans = new OrphanIndex();
     private final PodIndex pods = new PodIndex();
     private final CordonIndex cordons = new CordonIndex();
@@ -75,6 +80,7 @@ final class MemberViewUpdater {
                     MemberSnapshot.EMPTY,
                     DesiredState.EMPTY,
                     Map.of(),
+                    Set.of(),
                     Optional.empty(),
                     "",
                     Set.of());
@@ -83,6 +89,7 @@ final class MemberViewUpdater {
     private PersistentMap<ResourceKey, Document> managedObjects = PersistentMap.empty();
     private PersistentMap<ResourceKey, Document> localObjects = PersistentMap.empty();
     private PersistentMap<ServiceRef, MemberService> services = PersistentMap.empty();
+    private PersistentMap<ResourceKey, List<PodIdentity>> identities = PersistentMap.empty();
     private MemberFacts facts = MemberFacts.NONE;
 
     /**
@@ -99,6 +106,7 @@ final class MemberViewUpdater {
         this.readyLimit = readyLimit;
         this.rules = rules;
         adoptable = new AdoptableIndex(federation, rules);
+        routes = new RouteReports(member);
     }
 
     WorkloadRules rules() {
@@ -140,6 +148,7 @@ final class MemberViewUpdater {
             outdatedServices.addAll(objectsByService.keySet());
         }
         outdatedServices.forEach(this::updateService);
+        updateRoutes(before.routes(), changed, outdatedServices);
         facts =
                 MemberFactsReader.next(
                         rules,
@@ -163,7 +172,8 @@ final class MemberViewUpdater {
                 localObjects,
                 services,
                 facts,
-                cordons.owners());
+                cordons.owners(),
+                identities);
     }
 
     /**
@@ -210,6 +220,12 @@ final class MemberViewUpdater {
         } else if (type.equals(ResourceType.SERVICE_EXPORTS)
                 || type.equals(ResourceType.CLUSTER_PROPERTIES)) {
             localObjects = localObjects.updated(key, after);
+        } else if (type.equals(ResourceType.NETWORK_POLICIES)) {
+            localObjects =
+                    localObjects.updated(
+                            key,
+                            after.filter(policy ->
+                                    policy.has("metadata", "labels", ManagedMetadata.DERIVED)));
         }
     }
 
@@ -231,6 +247,12 @@ final class MemberViewUpdater {
         orphans.update(key, input.desiredState().byKey().find(key), input.snapshot());
         List<Document> owned = pods.byWorkload().getOrDefault(key, List.of());
         boolean isPlaced = !owned.isEmpty() && isPlaced(key);
+        List<PodIdentity> addressed =
+                isPlaced
+                        ? owned.stream().flatMap(pod -> PodIdentity.of(pod).stream()).toList()
+                        : List.of();
+        identities =
+                addressed.isEmpty() ? identities.without(key) : identities.with(key, addressed);
         boolean isForeign = !owned.isEmpty() && !isPlaced && !isAdoptable(key);
         if (isForeign ? foreignOwners.add(key) : foreignOwners.remove(key)) {
             owned.forEach(pod -> inventory.onPodsChanged(pod.text("spec", "nodeName")));
@@ -341,5 +363,41 @@ final class MemberViewUpdater {
         Map<ServiceRef, MemberService> reports =
                 ServiceReports.of(member, objects, input.exports(), input.gateway(), federation);
         services = services.updated(service, Optional.ofNullable(reports.get(service)));
+    }
+
+    private void updateRoutes(
+            Set<ResourceKey> before, Set<ResourceKey> changed, Set<ServiceRef> changedServices) {
+        Set<ResourceKey> outdated =
+                new HashSet<>(PersistentSet.changedElements(before, input.routes()));
+        outdated.addAll(Sets.intersection(changed, input.routes()));
+        changed.forEach(key -> outdated.addAll(routes.readersOf(key)));
+        changedServices.forEach(
+                service -> outdated.addAll(routes.readersOf(service.key(ResourceType.SERVICES))));
+        Map<ServiceRef, Boolean> readiness = new HashMap<>();
+        for (ResourceKey route : outdated) {
+            routes.forget(route);
+            services =
+                    services.updated(
+                            RouteReference.reportedAs(route),
+                            input.routes().contains(route)
+                                    ? routes.report(
+                                            route,
+                                            input.snapshot(),
+                                            backend ->
+                                                    readiness.computeIfAbsent(
+                                                            backend, this::isReady))
+                                    : Optional.empty());
+        }
+    }
+
+    /** Returns true if a Service has a ready endpoint, or needs none. */
+    private boolean isReady(ServiceRef service) {
+        return objectsByService.get(service).stream()
+                .flatMap(key -> input.snapshot().find(key).stream())
+                .anyMatch(object ->
+                        object.text("spec", "type").equals("ExternalName")
+                                || object.items("endpoints").stream()
+                                        .anyMatch(endpoint ->
+                                                endpoint.at("/conditions/ready").asBoolean(true)));
     }
 }

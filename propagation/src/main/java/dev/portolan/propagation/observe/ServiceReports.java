@@ -138,7 +138,8 @@ final class ServiceReports {
                         settings.metadata(),
                         service.read(TrafficSettings.class, "spec"),
                         service.text("spec", "type").equals("ExternalName"),
-                        settings.callers()));
+                        settings.callers(),
+                        LoadBalancerAddresses.of(service).hosts()));
     }
 
     private static MemberService importOnly(ClusterName member, ServiceRef ref, List<String> ips) {
@@ -192,12 +193,7 @@ final class ServiceReports {
         if (service.text("spec", "type").equals("ExternalName")) {
             return List.of();
         }
-        List<String> loadBalancerIps =
-                service.items("status", "loadBalancer", "ingress").stream()
-                        .map(ingress -> ingress.path("ip").asText())
-                        .filter(ip -> !ip.isEmpty())
-                        .sorted()
-                        .toList();
+        List<String> loadBalancerIps = LoadBalancerAddresses.of(service).ips();
         return loadBalancerIps.isEmpty()
                 ? gateway.map(Gateway::address).stream().toList()
                 : loadBalancerIps;

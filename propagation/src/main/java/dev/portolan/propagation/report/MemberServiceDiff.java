@@ -55,6 +55,7 @@ final class MemberServiceDiff {
                                                 service.namespace(),
                                                 service.spec().withDrained(true))
                                         : service)
+                        .map(service -> withResolvedAddresses(before, service))
                         .map(service -> withServingSince(before, service, now));
         if (reported.isEmpty()) {
             return before.map(service -> service.spec().cluster())
@@ -111,5 +112,17 @@ final class MemberServiceDiff {
                         ? Optional.empty()
                         : wasServing ? before.get().spec().servingSince() : Optional.of(now);
         return new MemberService(reported.namespace(), reported.spec().withServingSince(since));
+    }
+
+    /** Keeps the addresses that the {@link LoadBalancerResolver} has written. */
+    private static MemberService withResolvedAddresses(
+            Optional<MemberService> before, MemberService reported) {
+        return before.filter(_ -> !reported.spec().loadBalancerHosts().isEmpty())
+                .map(previous ->
+                        new MemberService(
+                                reported.namespace(),
+                                reported.spec()
+                                        .withGatewayAddresses(previous.spec().gatewayAddresses())))
+                .orElse(reported);
     }
 }

@@ -40,6 +40,8 @@ import dev.portolan.propagation.disruption.BudgetReconciler;
 import dev.portolan.propagation.disruption.BudgetWriter;
 import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberStatusCache;
+import dev.portolan.propagation.peers.RemotePeerReconciler;
+import dev.portolan.propagation.report.LoadBalancerResolver;
 import dev.portolan.propagation.report.MemberStatusReporter;
 import dev.portolan.propagation.report.ServiceImportReporter;
 import dev.portolan.propagation.report.ServiceReporter;
@@ -47,6 +49,7 @@ import dev.portolan.propagation.report.TemplateStatusReporter;
 import dev.portolan.propagation.rollout.BlockingPodRemover;
 import dev.portolan.propagation.rollout.RolloutController;
 
+import java.net.InetAddress;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -193,6 +196,8 @@ public final class MembersRuntime implements AutoCloseable {
                 ofReports("template-status", TemplateStatusReporter::new)
                         .withBatchDelay(STATUS_DELAY),
                 ofReports("member-services", ServiceReporter::new),
+                LoadBalancerResolver.of(store, events, InetAddress::getAllByName),
+                RemotePeerReconciler.of(this::contextOf, sessions::verifiedConnection, writes),
                 ofReports("service-imports", ServiceImportReporter::new),
                 Controller.of(
                         "rollouts",

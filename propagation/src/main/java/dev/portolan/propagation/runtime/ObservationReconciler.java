@@ -1,5 +1,7 @@
 package dev.portolan.propagation.runtime;
 
+import com.google.common.collect.Sets;
+
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.AdoptionScope;
@@ -8,9 +10,11 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore.Subscription;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.propagation.apply.CopyKey;
 import dev.portolan.propagation.desired.FederationChange;
 import dev.portolan.propagation.desired.FederationSnapshot;
+import dev.portolan.propagation.imports.MeshImport;
 import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberObserver;
 import dev.portolan.propagation.observe.MemberView;
@@ -53,6 +57,7 @@ record ObservationReconciler(LeaderContext leader, MemberSessions sessions)
         if (change.isFirst()
                 || change.changes(snapshot -> snapshot.intents().customKinds())
                 || change.changes(snapshot -> snapshot.services().exports())
+                || change.changes(snapshot -> snapshot.services().routes())
                 || (!reread.isEmpty() && change.changes(snapshot -> snapshot.intents().types()))) {
             return sessions.byMember.keySet();
         }
@@ -90,9 +95,9 @@ record ObservationReconciler(LeaderContext leader, MemberSessions sessions)
                         new MemberObserver.Context(
                                 snapshot.intents(),
                                 snapshot.services().exports(),
+                                snapshot.services().routes(),
                                 member.flatMap(found -> found.spec().gateway()),
-                                member.map(found -> AppliedTypes.read(found.status()))
-                                        .orElse(Set.of()),
+                                member.map(ObservationReconciler::typesIn).orElse(Set.of()),
                                 snapshot.members()
                                         .find(name)
                                         .map(FederationSnapshot.Member::adoption)
@@ -108,6 +113,10 @@ record ObservationReconciler(LeaderContext leader, MemberSessions sessions)
             }
         }
         return ReconcileResult.after(leader.options().resyncInterval());
+    }
+
+    private static Set<ResourceType> typesIn(MemberCluster member) {
+        return Sets.union(AppliedTypes.read(member.status()), MeshImport.typesOf(member));
     }
 
     private static Optional<WorkloadReport.Refused> refusalOf(ResourceKey key, MemberView view) {

@@ -1,9 +1,14 @@
 package dev.portolan.propagation.imports;
 
+import com.google.common.collect.Maps;
+
 import dev.portolan.members.MemberTestManifests;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.service.AllowedCallers;
 import dev.portolan.model.service.ExportedMetadata;
@@ -120,7 +125,8 @@ final class ExportFixture {
                         metadata,
                         traffic,
                         false,
-                        callers);
+                        callers,
+                        List.of());
         services.add(
                 new MergedExport.ReportedService(
                         new Revision(services.size() + 1),
@@ -168,5 +174,16 @@ final class ExportFixture {
 
     MemberCluster member(ClusterName name) {
         return members.get(name);
+    }
+
+    /** Plans some services as changed. */
+    Map<ResourceKey, Document> plan(
+            ImportPlanner planner,
+            ImportPlanner.Importer importer,
+            List<MergedExport> exports,
+            Instant now) {
+        var exported = PersistentMap.copyOf(Maps.uniqueIndex(exports, MergedExport::service));
+        return planner.plan(
+                new ImportPlanner.Input(importer, exported, members, now), exported.keySet());
     }
 }

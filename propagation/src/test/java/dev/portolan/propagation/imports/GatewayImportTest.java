@@ -23,6 +23,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.service.AllowedCallers;
 import dev.portolan.model.service.ServicePort;
+import dev.portolan.model.workload.ServiceRef;
 
 import org.junit.jupiter.api.Test;
 
@@ -141,19 +142,20 @@ class GatewayImportTest {
 
     @Test
     void aFullNamespaceLeavesPortsForOthers() {
+        var other = new ServiceRef(OTHER, "web");
         var ports = new RoutePorts(PersistentMap.<ResourceKey, Document>empty());
         ResourceKey service = ImportNames.routeKey(ResourceType.SERVICES, "other/web");
         assertThat(
                         IntStream.range(0, 3000)
                                 .flatMap(route ->
-                                        ports.allocate(OTHER, "r" + route, service).stream()))
+                                        ports.allocate(other, "r" + route, service).stream()))
                 .hasSize(RoutePorts.MAX_PER_NAMESPACE);
-        assertThat(ports.allocate(WEB.namespace(), "web", service)).isPresent();
-        OptionalInt first = ports.allocate(OTHER, "r0", service);
+        assertThat(ports.allocate(WEB, "web", service)).isPresent();
+        OptionalInt first = ports.allocate(other, "r0", service);
 
         assertThat(
                         ports.release(
-                                OTHER,
+                                other,
                                 Map.of(),
                                 Map.of(
                                         service,
@@ -161,8 +163,8 @@ class GatewayImportTest {
                                                 "{'spec': {'ports': [{'name': 'r0'}]}}"))))
                 .containsExactly(OTHER);
 
-        assertThat(ports.allocate(OTHER, "more", service)).isPresent();
-        assertThat(ports.allocate(OTHER, "r0", service))
+        assertThat(ports.allocate(other, "more", service)).isPresent();
+        assertThat(ports.allocate(other, "r0", service))
                 .as("its Service is still live")
                 .isEqualTo(first);
     }
@@ -221,7 +223,7 @@ class GatewayImportTest {
                             Set.of("multicluster.x-k8s.io/v1beta1/ServiceImport"),
                             live);
             var count = new AtomicInteger();
-            live = new TreeMap<>(planner.plan(importer, services, fleet.members(), Instant.EPOCH));
+            live = new TreeMap<>(fleet.plan(planner, importer, services, Instant.EPOCH));
             live.replaceAll((key, object) ->
                     key.type().equals(ResourceType.SERVICES)
                             ? object.edit(root ->

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.members.MemberTestManifests;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -15,6 +16,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.service.ServicePort;
+import dev.portolan.model.workload.ServiceRef;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 
 /**
@@ -180,10 +183,10 @@ class ImportPlannerTest {
         var importer = new ImportPlanner.Importer(fleet.member(LON), Set.of(), MCS, Map.of());
 
         assertThat(
-                        planner.plan(
+                        fleet.plan(
+                                planner,
                                 importer,
                                 fleet.mergedExports(),
-                                fleet.members(),
                                 Instant.EPOCH.plusSeconds(60)))
                 .isEmpty();
     }
@@ -311,8 +314,11 @@ class ImportPlannerTest {
                 new ImportPlanner.Importer(fleet.member(LON), Set.of(shop, other), MCS, before);
 
         var after =
-                new ImportPlanner(FEDERATION, 400_000, frozen::add)
-                        .plan(importer, mergedExports, fleet.members(), Instant.EPOCH);
+                fleet.plan(
+                        new ImportPlanner(FEDERATION, 400_000, frozen::add),
+                        importer,
+                        mergedExports,
+                        Instant.EPOCH);
 
         assertThat(frozen).containsExactly(shop);
         assertThat(after)
@@ -347,11 +353,11 @@ class ImportPlannerTest {
     }
 
     private Map<ResourceKey, Document> plan(Set<String> apis, Map<ResourceKey, Document> objects) {
-        return planner.plan(
+        return fleet.plan(
+                planner,
                 new ImportPlanner.Importer(
                         fleet.member(LON), Set.of(Namespace.of("shop")), apis, objects),
                 fleet.mergedExports(),
-                fleet.members(),
                 Instant.EPOCH.plusSeconds(60));
     }
 
@@ -362,7 +368,7 @@ class ImportPlannerTest {
                 fleet.member("lon").addExporter("lon", 1).mergedExportsIn(system);
         var importer = new ImportPlanner.Importer(fleet.member(LON), Set.of(system), MCS, Map.of());
         assertThat(mergedExports).hasSize(1);
-        assertThat(planner.plan(importer, mergedExports, fleet.members(), Instant.EPOCH)).isEmpty();
+        assertThat(fleet.plan(planner, importer, mergedExports, Instant.EPOCH)).isEmpty();
     }
 
     private Document find(ResourceType type, String name) {
@@ -386,5 +392,88 @@ class ImportPlannerTest {
 
     private static ResourceKey key(ResourceType type, String name) {
         return new ResourceKey(type, Namespace.of("shop"), name);
+    }
+
+    @Test
+    void plansOnlyTheChangedServiceAndAgreesWithAFullPlanAcrossTheBudget() {
+        fleet.member("lon").addExporter("lon", 1);
+        MergedExport web = fleet.mergedExports().getFirst();
+        var importer =
+                new ImportPlanner.Importer(
+                        fleet.member(LON), Set.of(Namespace.of("shop")), MCS, Map.of());
+        long budget = 8 * 10 * plan().values().stream().mapToLong(Document::treeBytes).sum();
+        List<Namespace> frozen = new ArrayList<>();
+        var incremental = new ImportPlanner(FEDERATION, budget, frozen::add);
+        var exported = PersistentMap.<ServiceRef, MergedExport>empty();
+        Map<ResourceKey, Document> before = Map.of();
+        var random = new Random(1);
+        for (int step = 0; step < 300; step++) {
+            var name = new ServiceRef(Namespace.of("shop"), "s" + random.nextInt(10, 30));
+            exported =
+                    exported.containsKey(name)
+                            ? exported.without(name)
+                            : exported.with(
+                                    name,
+                                    new MergedExport(
+                                            name, web.since(), web.resolution(), web.exporters()));
+            var input = new ImportPlanner.Input(importer, exported, fleet.members(), Instant.EPOCH);
+
+            Map<ResourceKey, Document> after = incremental.plan(input, Set.of(name));
+
+            assertThat(after)
+                    .isEqualTo(
+                            new ImportPlanner(FEDERATION, budget, _ -> {})
+                                    .plan(input, exported.keySet()));
+            before.forEach(
+                    (key, object) -> assertThat(after.getOrDefault(key, object)).isSameAs(object));
+            before = after;
+        }
+        assertThat(frozen).hasSizeGreaterThan(1);
+    }
+
+    @Test
+    void istioGetsTheReadyEndpointsWithTheirLocalitiesOnceTheImportHasAnAddress() {
+        fleet.member("lon", "'serviceMesh': 'Istio', 'region': 'uk'", "")
+                .member("dublin")
+                .addExporter("lon", 1)
+                .addExporter("dublin", 3);
+        assertThat(plan())
+                .doesNotContainKey(key(MeshImport.SERVICE_ENTRIES, "portolan-import-web"));
+
+        setClusterIps("'10.96.0.7'");
+
+        assertThat(find(MeshImport.SERVICE_ENTRIES, "portolan-import-web").at("spec"))
+                .isEqualTo(
+                        MemberTestManifests.json(
+"""
+{'hosts': ['web.shop.svc.clusterset.local'], 'addresses': ['10.96.0.7'], 'location': 'MESH_INTERNAL', 'resolution': 'STATIC',
+ 'ports': [{'name': 'p80', 'number': 80, 'protocol': 'HTTP'}],
+ 'endpoints': [{'address': '192.0.2.6', 'locality': 'dublin/unknown/dublin', 'ports': {'p80': 80}, 'weight': 3},
+               {'address': '10.3.0.0', 'locality': 'uk/zone-a/lon', 'ports': {'p80': 8080}, 'weight': 1}]}
+""")
+                                .node());
+    }
+
+    @Test
+    void linkerdGetsABackendForEachHealthyExporter() {
+        fleet.member("lon", "'serviceMesh': 'Linkerd'", "'unreachable': ['rome']")
+                .member("dublin")
+                .member("rome")
+                .addExporter("lon", 1)
+                .addExporter("dublin", 3)
+                .addExporter("rome", 9);
+
+        JsonNode backends =
+                find(MeshImport.LINKERD_ROUTES, "portolan-import-web.80")
+                        .at("spec", "rules")
+                        .at("/0/backendRefs");
+
+        assertThat(backends.findValuesAsText("weight")).containsExactly("3", "1");
+        assertThat(backends.findValuesAsText("name"))
+                .map(name -> find(ResourceType.SERVICES, name))
+                .allSatisfy(backend -> {
+                    assertThat(ImportNames.importedBy(backend)).contains(ExportFixture.WEB);
+                    assertThat(ImportNames.addressedBy(backend)).isEmpty();
+                });
     }
 }

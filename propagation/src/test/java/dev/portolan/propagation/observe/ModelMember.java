@@ -183,6 +183,7 @@ public final class ModelMember {
                         new MemberSnapshot(byType, true),
                         federation.intents(),
                         federation.services().exports(),
+                        federation.services().routes(),
                         Optional.empty(),
                         "v1.34.0",
                         Set.of());

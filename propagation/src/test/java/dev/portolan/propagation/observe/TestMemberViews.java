@@ -132,7 +132,8 @@ public final class TestMemberViews {
                         view.localObjects(),
                         view.services(),
                         facts,
-                        Set.of()));
+                        Set.of(),
+                        Map.of()));
     }
 
     /** Returns the view as not Ready with the reason {@code Unreachable}. */
@@ -193,6 +194,7 @@ public final class TestMemberViews {
                         Map.of(),
                         services,
                         view.facts(),
-                        Set.of()));
+                        Set.of(),
+                        Map.of()));
     }
 }

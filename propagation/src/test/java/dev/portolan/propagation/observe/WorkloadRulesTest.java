@@ -93,6 +93,7 @@ class WorkloadRulesTest {
                         new MemberSnapshot(cached, true),
                         DesiredState.EMPTY,
                         Map.of(),
+                        Set.of(),
                         Optional.empty(),
                         "v1.34.0",
                         Set.of());

@@ -13,6 +13,8 @@ import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 import dev.portolan.replication.view.GrantCause;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -28,10 +30,9 @@ import java.util.stream.Stream;
  * <p>A grant names the one member that may write (primary), its fencing token (epoch), and the
  * snapshot from which it starts (floor). A generation is a numbered snapshot of the group.
  */
-record GroupState(RecoveryContext context, GroupView group, Grant grant, WaitTimers timers) {
-    GroupState withTimers(WaitTimers next) {
-        return new GroupState(context, group, grant, next);
-    }
+@RecordBuilder
+record GroupState(RecoveryContext context, GroupView group, Grant grant, WaitTimers timers)
+        implements GroupStateBuilder.With {
 
     ApplicationView view() {
         return context.view();

@@ -30,10 +30,17 @@ spec:
             spec:
               type: object
               description: The DNS name and its routing.
-              required: [hostname, service]
+              required: [hostname]
               properties:
                 hostname: {type: string, description: "The fully qualified name, such as shop.example.org. The DNS server's Corefile must serve its zone."}
-                service: {type: string, description: The name of an exported Service in the same namespace.}
+                service: {type: string, description: The name of an exported Service in the same namespace. Set either this or route.}
+                route:
+                  type: object
+                  description: An Ingress or a Gateway API route in the same namespace of the members. The name resolves to its load balancers.
+                  required: [kind, name]
+                  properties:
+                    kind: {type: string, enum: [Ingress, HTTPRoute, GRPCRoute], description: The kind of the route.}
+                    name: {type: string, description: The name of the route.}
                 strategy: {type: string, enum: [Nearest, Weighted, Failover, Sticky, Geo], default: Nearest, description: "Chooses the members in a response. Nearest: all healthy members, lowest measured latency first. Weighted: one member, at random by weight. Failover: the first healthy entry of members. Sticky: the same member for each client network. Geo: the members for the client's country or else its continent, according to the geoip plugin."}
                 members:
                   type: array

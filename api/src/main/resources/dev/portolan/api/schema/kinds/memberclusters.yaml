@@ -123,6 +123,7 @@ spec:
                     image: {type: string, description: The image of HAProxy that the next join installs.}
                     address: {type: string, description: "HOST:PORT at which other members reach the gateway, in place of its load balancer's addresses."}
                 podNetwork: {type: string, description: The name of the pod network. Clusters with the same value reach each other's pods without a gateway.}
+                serviceMesh: {type: string, enum: [Istio, Linkerd], description: The service mesh for which this member's imports are also published.}
                 volumeGateImage: {type: string, description: "The image of the init container that fences protected workloads. `portolan join --volumes` sets it once. A change restarts those workloads."}
             status:
               type: object

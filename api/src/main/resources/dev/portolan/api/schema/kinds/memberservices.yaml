@@ -46,6 +46,10 @@ spec:
                   type: array
                   description: The IPs of the derived Service that imports the service into this member.
                   items: {type: string}
+                loadBalancerHosts:
+                  type: array
+                  description: The DNS names of a load balancer without IP addresses. The leader resolves them to gatewayAddresses.
+                  items: {type: string}
                 gatewayAddresses:
                   type: array
                   description: The addresses at which the Service is reachable from outside the member.

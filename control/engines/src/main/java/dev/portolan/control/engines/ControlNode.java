@@ -17,7 +17,7 @@ import dev.portolan.control.store.StateMachineReplica;
 import dev.portolan.control.store.StoreEventSink;
 import dev.portolan.control.store.backup.OnlineBackups;
 import dev.portolan.control.store.encryption.EncryptingStore;
-import dev.portolan.control.store.encryption.KeyRotationLoop;
+import dev.portolan.control.store.encryption.KeyRotation;
 import dev.portolan.control.store.encryption.SecretCipher;
 import dev.portolan.control.store.log.DurableLog;
 import dev.portolan.control.store.log.LeadershipNotifier;
@@ -73,7 +73,7 @@ public final class ControlNode implements AutoCloseable {
     private final CommandProposer proposer;
     private final FeatureLevelReporter levelReporter;
     private final SecretCipher cipher;
-    private final KeyRotationLoop keyRotation;
+    private final KeyRotation keyRotation;
     private final ResourceStore store;
     private final ReplicatedCoordinator coordinator;
     private final StoreEventSink events;
@@ -113,7 +113,7 @@ public final class ControlNode implements AutoCloseable {
         var replicated = new ReplicatedStore(log, localState, proposer, options.readTimeout());
         this.store = new EncryptingStore(replicated, cipher);
         this.keyRotation =
-                new KeyRotationLoop(
+                new KeyRotation(
                         replicated,
                         this::state,
                         cipher,
@@ -126,9 +126,6 @@ public final class ControlNode implements AutoCloseable {
         log.leadership().onChange(this::beginTerm);
         beginTerm();
         levelReporter.start();
-        if (options.keyFile().isPresent()) {
-            keyRotation.start();
-        }
     }
 
     /**
@@ -142,6 +139,14 @@ public final class ControlNode implements AutoCloseable {
      */
     public static ControlNode start(ControlOptions options, FatalHandler fatalHandler) {
         return new ControlNode(options, fatalHandler);
+    }
+
+    /**
+     * Returns the rotation of the keys for Secrets, which the caller must run. Empty without a key
+     * file.
+     */
+    public Optional<KeyRotation> keyRotation() {
+        return options.keyFile().map(_ -> keyRotation);
     }
 
     private static DurableLog startLog(
@@ -347,7 +352,7 @@ public final class ControlNode implements AutoCloseable {
     @Override
     public void close() {
         leadership.close();
-        keyRotation.close();
+
         levelReporter.close();
         events.close();
         log.close();

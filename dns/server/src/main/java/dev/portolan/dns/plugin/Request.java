@@ -5,6 +5,8 @@ import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResponseCode;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
@@ -17,13 +19,15 @@ import java.util.Optional;
  * @param depth the nesting depth of internal lookups; 0 for a client's query
  * @param resolver resolves internal lookups through all server blocks of the listener
  */
+@RecordBuilder
 public record Request(
         Query query,
         ConnectionInfo connectionInfo,
         DomainName zone,
         QueryMetadata metadata,
         int depth,
-        InternalResolver resolver) {
+        InternalResolver resolver)
+        implements RequestBuilder.With {
     /** The limit on nested internal lookups, which ends CNAME loops. */
     private static final int MAX_LOOKUP_DEPTH = 10;
 
@@ -91,10 +95,6 @@ public record Request(
                         connectionInfo.transport(),
                         connectionInfo.server());
         return new Request(query, newConnection, zone, new QueryMetadata(), depth, resolver);
-    }
-
-    public Request withQuery(Query newQuery) {
-        return new Request(newQuery, connectionInfo, zone, metadata, depth, resolver);
     }
 
     /**

@@ -1,5 +1,7 @@
 package dev.portolan.control.engines.etcd;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,7 +16,9 @@ import java.util.regex.Pattern;
  * @param prefix the path under which all keys lie, such as {@code /portolan}
  * @param tls the PEM files for https endpoints; without them, the JVM's trust store applies
  */
-public record EtcdOptions(List<URI> endpoints, String prefix, Optional<Tls> tls) {
+@RecordBuilder
+public record EtcdOptions(List<URI> endpoints, String prefix, Optional<Tls> tls)
+        implements EtcdOptionsBuilder.With {
     public static final String DEFAULT_PREFIX = "/portolan";
 
     private static final int MAX_ENDPOINTS = 16;
@@ -55,10 +59,6 @@ public record EtcdOptions(List<URI> endpoints, String prefix, Optional<Tls> tls)
                 ("control.etcd.prefix must be a path such as /portolan, of at most %d letters,"
                                 + " digits, '.', '_' and '-', with no slash at the end")
                         .formatted(MAX_PREFIX_LENGTH));
-    }
-
-    public EtcdOptions withPrefix(String newPrefix) {
-        return new EtcdOptions(endpoints, newPrefix, tls);
     }
 
     private static void requireValid(URI endpoint) {

@@ -144,7 +144,10 @@ class EtcdLeadershipIT {
             write(leader, "first", "1");
             ControlNode behind =
                     bed.start(bed.options("b", bed.etcd.options()).withKeyFile(outdated));
-            eventually(() -> assertThat(encryption(leader).active()).contains(oldKey));
+            eventually(() -> {
+                assertThat(encryption(behind).nodes()).containsKey("b");
+                assertThat(encryption(leader).active()).contains(oldKey);
+            });
 
             SecretKeyset rotated = keyset.withNewKey();
             String newKey = rotated.primary();

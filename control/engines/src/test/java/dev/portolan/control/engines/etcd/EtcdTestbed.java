@@ -161,7 +161,9 @@ final class EtcdTestbed implements AutoCloseable {
                 .map(object -> object.content().text("data", "value"));
     }
 
+    /** Runs a step of the node's key rotation, and returns the status. */
     static EncryptionStatus encryption(ControlNode node) {
+        node.keyRotation().orElseThrow().step();
         return EncryptionStatus.of(
                 node.state()
                         .get(EncryptionStatus.KEY)

@@ -1,5 +1,7 @@
 package dev.portolan.control.store.state;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 /**
  * The bounds on the watch history and on request deduplication. They are replicated state, set by
  * {@link StoreCommand.Configure}, so all replicas evict identically regardless of their local
@@ -11,8 +13,10 @@ package dev.portolan.control.store.state;
  * @param requestsPerClient the number of recent requests that are deduplicated per session
  * @param clients the maximum number of sessions; the least recently used is evicted
  */
+@RecordBuilder
 public record RetentionLimits(
-        int historyChanges, long historyBytes, int requestsPerClient, int clients) {
+        int historyChanges, long historyBytes, int requestsPerClient, int clients)
+        implements RetentionLimitsBuilder.With {
     /** The limits of a new control cluster. */
     public static final RetentionLimits INITIAL = new RetentionLimits(10_000, 256L << 20, 1024, 32);
 
@@ -29,14 +33,6 @@ public record RetentionLimits(
                             + clients
                             + " clients");
         }
-    }
-
-    public RetentionLimits withHistoryChanges(int changes) {
-        return new RetentionLimits(changes, historyBytes, requestsPerClient, clients);
-    }
-
-    public RetentionLimits withHistoryBytes(long bytes) {
-        return new RetentionLimits(historyChanges, bytes, requestsPerClient, clients);
     }
 
     public RetentionLimits withRequests(int perClient, int maxClients) {

@@ -56,7 +56,7 @@ class SecretEncryptionTest {
     private final SecretKeyset firstKeyset = SecretKeyset.generate();
     private final SecretKeyset rotatedKeyset = firstKeyset.withNewKey();
     private final Map<String, SecretCipher> ciphers = new HashMap<>();
-    private final Map<String, KeyRotationLoop> loops = new HashMap<>();
+    private final Map<String, KeyRotation> loops = new HashMap<>();
 
     @AfterEach
     void close() {
@@ -262,7 +262,7 @@ class SecretEncryptionTest {
             loops.computeIfAbsent(
                             node,
                             _ ->
-                                    new KeyRotationLoop(
+                                    new KeyRotation(
                                             rawStore,
                                             rawStore::state,
                                             cipher(node),

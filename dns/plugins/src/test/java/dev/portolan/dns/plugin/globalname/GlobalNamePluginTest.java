@@ -273,4 +273,33 @@ final class GlobalNamePluginTest extends GlobalNameFixture {
         assertThat(lastOctets("all.example.org.", "10.1.1.1")).containsExactly(1, 2);
         assertThat(lastOctets("one.example.org.", "10.1.1.1")).containsExactly(1);
     }
+
+    @Test
+    void aRouteResolvesToTheFirstMemberWhoseLoadBalancerHasAnAddress() {
+        Map.of("fra", "", "lon", "\"192.0.2.2\"")
+                .forEach((member, address) -> {
+                    putMember(member, true, "");
+                    put(
+                            ResourceType.MEMBER_SERVICES,
+                            SHOP,
+                            "ingresses:front." + member,
+"""
+{"metadata": {"namespace": "shop"}, "spec": {"service": "ingresses:front", "cluster": "%s",
+ "gatewayAddresses": [%s], "endpoints": [{"address": "lb.example.net", "ready": true}]}}
+"""
+                                    .formatted(member, address));
+                });
+        put(
+                ResourceType.GLOBAL_NAMES,
+                SHOP,
+                "front",
+"""
+{"metadata": {"namespace": "shop", "name": "front"},
+ "spec": {"hostname": "shop.example.org", "route": {"kind": "Ingress", "name": "front"},
+          "strategy": "Failover", "members": [{"cluster": "fra"}, {"cluster": "lon"}]}}
+""");
+
+        assertThat(lastOctets("shop.example.org.", "10.1.1.1")).containsExactly(2);
+        assertThat(builder.build(new Revision(revision)).size()).as("exported services").isZero();
+    }
 }

@@ -20,7 +20,6 @@ import dev.portolan.model.resource.WriteOutcome;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -32,11 +31,11 @@ import java.util.function.Supplier;
  * Rotates encryption keys on a running cluster. Every node rereads its key file and reports its
  * keys in {@link EncryptionStatus}. The leader activates a key that all nodes hold, and rewrites
  * the Secrets that use another key or none. All writes are conditional, so that a deposed leader
- * does no harm.
+ * does no harm. Not thread-safe.
  */
-public final class KeyRotationLoop implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(KeyRotationLoop.class);
-    private static final Duration INTERVAL = Duration.ofSeconds(1);
+public final class KeyRotation {
+    private static final Logger LOG = LoggerFactory.getLogger(KeyRotation.class);
+
     private static final int REWRITES_PER_STEP = 200;
 
     private final ResourceStore rawStore;
@@ -46,21 +45,15 @@ public final class KeyRotationLoop implements AutoCloseable {
     private final Supplier<List<String>> nodes;
     private final Leadership leadership;
     private final InstantSource clock;
-    private final Thread thread = Thread.ofVirtual().name("key-rotation").unstarted(this::run);
-    private volatile boolean closed;
-
-    /** Confined to the loop's thread. */
     private final SecretKeyIndex index = new SecretKeyIndex();
 
     /**
-     * Creates the loop without starting it.
-     *
      * @param rawStore the store below the encryption layer, which holds each Secret in its
      *     encrypted form (envelope)
      * @param rawState this node's current state of that store
      * @param nodes the names of all nodes of the control cluster
      */
-    public KeyRotationLoop(
+    public KeyRotation(
             ResourceStore rawStore,
             Supplier<StoreState> rawState,
             SecretCipher cipher,
@@ -77,35 +70,12 @@ public final class KeyRotationLoop implements AutoCloseable {
         this.clock = clock;
     }
 
-    public void start() {
-        thread.start();
-    }
-
-    @Override
-    public void close() {
-        closed = true;
-        thread.interrupt();
-    }
-
-    private void run() {
-        String lastFailure = "";
-        while (!closed) {
-            try {
-                Thread.sleep(INTERVAL);
-                step();
-                lastFailure = "";
-            } catch (InterruptedException e) {
-                return;
-            } catch (RuntimeException e) {
-                if (!closed && !e.toString().equals(lastFailure)) {
-                    LOG.warn("event=key-rotation-failed node={} reason=\"{}\"", self, e.toString());
-                }
-                lastFailure = e.toString();
-            }
-        }
-    }
-
-    void step() {
+    /**
+     * Rereads the key file and, on the leader, rewrites up to 200 Secrets.
+     *
+     * @throws EncryptionException if the file lacks the active key, or a Secret cannot be rewritten
+     */
+    public void step() {
         cipher.reload();
         if (!rawStore.revision().isAfter(Revision.ZERO)) {
             return;
@@ -159,7 +129,9 @@ public final class KeyRotationLoop implements AutoCloseable {
         int rewritten = 0;
         EncryptionException failure = null;
         for (ResourceKey name : index.notEncryptedWith(active)) {
-            if (rewritten == REWRITES_PER_STEP || closed || leadership.leaderTerm().isEmpty()) {
+            if (rewritten == REWRITES_PER_STEP
+                    || Thread.currentThread().isInterrupted()
+                    || leadership.leaderTerm().isEmpty()) {
                 break;
             }
             StoredObject secret = state.get(name).orElseThrow();

@@ -1,0 +1,46 @@
+package dev.portolan.model.service;
+
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.workload.ServiceRef;
+
+/** The Ingress or Gateway API route to which a {@link GlobalName} leads, in its own namespace. */
+public record RouteReference(Kind kind, String name) {
+    /** Leaves room for the kind and the member in the name of a MemberService. */
+    private static final int MAX_NAME_LENGTH = 175;
+
+    /** The supported kinds. */
+    public enum Kind {
+        Ingress,
+        HTTPRoute,
+        GRPCRoute
+    }
+
+    public RouteReference {
+        if (kind == null || name.isEmpty() || name.length() > MAX_NAME_LENGTH) {
+            throw new IllegalArgumentException(
+                    "a route needs a kind, and a name of at most "
+                            + MAX_NAME_LENGTH
+                            + " characters");
+        }
+    }
+
+    public ResourceKey keyIn(Namespace namespace) {
+        ResourceType type =
+                switch (kind) {
+                    case Ingress -> ResourceType.INGRESSES;
+                    case HTTPRoute -> new ResourceType(ResourceType.GATEWAYS.group(), "httproutes");
+                    case GRPCRoute -> new ResourceType(ResourceType.GATEWAYS.group(), "grpcroutes");
+                };
+        return new ResourceKey(type, namespace, name);
+    }
+
+    /**
+     * Returns the service under whose name a {@link MemberService} reports a route. No Service or
+     * ServiceExport has a colon in its name.
+     */
+    public static ServiceRef reportedAs(ResourceKey route) {
+        return new ServiceRef(route.namespace(), route.type().plural() + ":" + route.name());
+    }
+}

@@ -1,0 +1,148 @@
+package dev.portolan.propagation.observe;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+
+import dev.portolan.members.informer.MemberSnapshot;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.object.ObjectFields;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceRanges;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.service.MemberService;
+import dev.portolan.model.service.RouteReference;
+import dev.portolan.model.service.ServiceEndpoint;
+import dev.portolan.model.workload.ServiceRef;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Reports the Ingresses and Gateway API routes of one member as MemberServices, for GlobalNames. A
+ * route serves while one of its backends is ready, and is drained unless all are. No I/O; not
+ * thread-safe.
+ */
+final class RouteReports {
+    private static final int MAX_BACKENDS = 256;
+
+    private final ClusterName member;
+
+    /** The Gateways and Services that each route's report has read, and the inverse. */
+    private final SetMultimap<ResourceKey, ResourceKey> inputs = HashMultimap.create();
+
+    private final SetMultimap<ResourceKey, ResourceKey> readers = HashMultimap.create();
+
+    RouteReports(ClusterName member) {
+        this.member = member;
+    }
+
+    /** Returns the types to watch for some routes. */
+    static Set<ResourceType> typesOf(Set<ResourceKey> routes) {
+        Set<ResourceType> types = new HashSet<>(ResourceRanges.types(routes));
+        if (!Set.of(ResourceType.INGRESSES).containsAll(types)) {
+            types.add(ResourceType.GATEWAYS);
+        }
+        return types;
+    }
+
+    /** Returns the routes whose report depends on a Gateway or Service. */
+    Set<ResourceKey> readersOf(ResourceKey input) {
+        return readers.get(input);
+    }
+
+    void forget(ResourceKey route) {
+        inputs.removeAll(route).forEach(input -> readers.remove(input, route));
+    }
+
+    /** Returns a route's report; empty if the member lacks the route, or gives it no address. */
+    Optional<MemberService> report(
+            ResourceKey key, MemberSnapshot snapshot, Predicate<ServiceRef> isReady) {
+        Document route =
+                snapshot.find(key).filter(found -> !ObjectFields.isTerminating(found)).orElse(null);
+        if (route == null) {
+            return Optional.empty();
+        }
+        boolean isIngress = key.type().equals(ResourceType.INGRESSES);
+        List<ResourceKey> gateways = acceptingGateways(route);
+        List<ServiceRef> backends =
+                (isIngress ? route.at("spec").findValues("service").stream() : backendRefs(route))
+                        .map(backend ->
+                                new ServiceRef(key.namespace(), backend.path("name").asText()))
+                        .distinct()
+                        .limit(MAX_BACKENDS)
+                        .toList();
+        inputs.putAll(key, gateways);
+        backends.forEach(backend -> inputs.put(key, backend.key(ResourceType.SERVICES)));
+        inputs.get(key).forEach(input -> readers.put(input, key));
+
+        LoadBalancerAddresses addresses =
+                isIngress ? LoadBalancerAddresses.of(route) : addressesOf(gateways, snapshot);
+        long ready = backends.stream().filter(isReady).count();
+        return Stream.concat(addresses.ips().stream(), addresses.hosts().stream())
+                .findFirst()
+                .map(address ->
+                        new ServiceEndpoint(
+                                address, Optional.empty(), ready > 0 || backends.isEmpty()))
+                .map(endpoint ->
+                        MemberService.Spec.empty(RouteReference.reportedAs(key).name(), member)
+                                .with()
+                                .gatewayAddresses(addresses.ips())
+                                .loadBalancerHosts(addresses.hosts())
+                                .endpoints(List.of(endpoint))
+                                .drained(ready < backends.size())
+                                .build())
+                .map(spec -> new MemberService(key.namespace(), spec));
+    }
+
+    private static List<ResourceKey> acceptingGateways(Document route) {
+        return route.items("status", "parents").stream()
+                .filter(parent ->
+                        parent.path("conditions").valueStream().anyMatch(RouteReports::isAccepted))
+                .map(parent -> parent.path("parentRef"))
+                .filter(parent -> parent.path("kind").asText("Gateway").equals("Gateway"))
+                .map(parent ->
+                        new ResourceKey(
+                                ResourceType.GATEWAYS,
+                                Namespace.of(namespaceOf(parent, route)),
+                                parent.path("name").asText()))
+                .toList();
+    }
+
+    private static boolean isAccepted(JsonNode condition) {
+        return condition.path("type").asText().equals("Accepted")
+                && condition.path("status").asText().equals("True");
+    }
+
+    /** Leaves out other namespaces, whose readiness is not the route's to disclose. */
+    private static Stream<JsonNode> backendRefs(Document route) {
+        return route.items("spec", "rules").stream()
+                .flatMap(rule -> rule.path("backendRefs").valueStream())
+                .filter(backend ->
+                        backend.path("kind").asText("Service").equals("Service")
+                                && backend.path("weight").asInt(1) > 0
+                                && namespaceOf(backend, route).equals(route.namespace().name()));
+    }
+
+    private static String namespaceOf(JsonNode reference, Document route) {
+        return reference.path("namespace").asText(route.namespace().name());
+    }
+
+    private static LoadBalancerAddresses addressesOf(
+            List<ResourceKey> gateways, MemberSnapshot snapshot) {
+        return LoadBalancerAddresses.of(
+                gateways.stream()
+                        .flatMap(gateway -> snapshot.find(gateway).stream())
+                        .flatMap(gateway -> gateway.items("status", "addresses").stream())
+                        .filter(address ->
+                                Set.of("IPAddress", "Hostname")
+                                        .contains(address.path("type").asText("IPAddress")))
+                        .map(address -> address.path("value").asText()));
+    }
+}

@@ -1,0 +1,206 @@
+package dev.portolan.propagation.peers;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.members.FederationUid;
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.object.ObjectSkeleton;
+import dev.portolan.model.patch.JsonEquality;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceRanges;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.propagation.imports.ImportNames;
+import dev.portolan.propagation.observe.PodIdentity;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Plans the supplements through which the NetworkPolicies of one namespace in one member admit the
+ * pods of another member. A policy is evaluated again only if it has changed, or matches a changed
+ * pod. No I/O; not thread-safe.
+ */
+final class SupplementPlanner {
+    /** With the value {@code false}, a policy matches only the pods of its own member. */
+    static final String OPT_OUT = "portolan.dev/remote-peers";
+
+    private static final String POLICY_VERSION = "portolan.dev/policy-version";
+    private static final int MAX_POLICY_NAME_LENGTH = 170;
+
+    /**
+     * @param policies the propagated policies
+     * @param supplements the existing supplements for the source
+     * @param pods the pods in the source, by workload; empty while these are unknown
+     * @param namespaceLabels the labels of each Namespace in the control cluster
+     */
+    record Input(
+            List<Document> policies,
+            Map<ResourceKey, Document> supplements,
+            Optional<Map<ResourceKey, List<PodIdentity>>> pods,
+            Map<Namespace, Map<String, String>> namespaceLabels) {}
+
+    /**
+     * @param writes the supplement to apply for each key, or none to delete it
+     * @param truncated the names of the policies that have begun to exceed a limit
+     */
+    record Plan(Map<ResourceKey, Optional<Document>> writes, List<String> truncated) {}
+
+    private record Evaluation(
+            String version, PeerSelectors selectors, PeerSelectors.Supplement supplement) {}
+
+    private final Namespace namespace;
+    private final ClusterName source;
+    private final FederationUid federation;
+    private Map<ResourceKey, Evaluation> evaluations = Map.of();
+    private Input last = new Input(List.of(), Map.of(), Optional.empty(), Map.of());
+
+    SupplementPlanner(Namespace namespace, ClusterName source, FederationUid federation) {
+        this.namespace = namespace;
+        this.source = source;
+        this.federation = federation;
+    }
+
+    /** Returns true if pods of other namespaces may affect the last plan. */
+    boolean hasNamespaceSelector() {
+        return evaluations.values().stream()
+                .anyMatch(policy -> policy.selectors().hasNamespaceSelector());
+    }
+
+    Plan plan(Input input) {
+        var plan = new Plan(new TreeMap<>(), new ArrayList<>());
+        input.supplements().keySet().forEach(key -> plan.writes().put(key, Optional.empty()));
+        List<PeerSelectors.Pod> changed = evaluations.isEmpty() ? List.of() : changedPods(input);
+        Map<ResourceKey, Evaluation> next = new HashMap<>();
+        for (Document policy : input.policies()) {
+            if (policy.text("metadata", "annotations", OPT_OUT).equals("false")) {
+                continue;
+            }
+            ResourceKey key = keyOf(policy);
+            Optional<Document> current =
+                    Optional.ofNullable(input.supplements().get(key))
+                            .filter(live ->
+                                    live.text("metadata", "annotations", POLICY_VERSION)
+                                            .equals(versionOf(policy)));
+            if (input.pods().isEmpty()) {
+                // An outage cuts off no pods, but a changed policy may no longer admit them.
+                current.ifPresent(_ -> plan.writes().remove(key));
+                continue;
+            }
+            Evaluation evaluation = evaluations.get(key);
+            if (evaluation == null
+                    || !evaluation.version().equals(versionOf(policy))
+                    || changed.stream().anyMatch(evaluation.selectors()::matches)) {
+                boolean wasTruncated = evaluation != null && evaluation.supplement().isTruncated();
+                evaluation = evaluate(policy, input);
+                if (evaluation.supplement().isTruncated() && !wasTruncated) {
+                    plan.truncated().add(policy.name());
+                }
+            }
+            next.put(key, evaluation);
+            evaluation
+                    .supplement()
+                    .spec()
+                    .ifPresent(spec ->
+                            plan.writes()
+                                    .compute(
+                                            key,
+                                            (_, _) ->
+                                                    current.filter(live ->
+                                                                    JsonEquality.equal(
+                                                                            live.at("spec"),
+                                                                            spec.node()))
+                                                                    .isPresent()
+                                                            ? null
+                                                            : Optional.of(
+                                                                    manifest(key, policy, spec))));
+        }
+        evaluations = next;
+        last = input;
+        return plan;
+    }
+
+    /**
+     * Returns the pods whose labels, namespace labels or addresses have changed, in both versions.
+     */
+    private List<PeerSelectors.Pod> changedPods(Input input) {
+        Map<ResourceKey, List<PodIdentity>> pods = input.pods().orElse(Map.of());
+        Set<ResourceKey> workloads =
+                new HashSet<>(PersistentMap.changedKeys(last.pods().orElse(Map.of()), pods));
+        PersistentMap.changedKeys(last.namespaceLabels(), input.namespaceLabels())
+                .forEach(relabelled ->
+                        workloads.addAll(ResourceRanges.inNamespace(pods.keySet(), relabelled)));
+        return Stream.concat(podsOf(workloads, last), podsOf(workloads, input)).toList();
+    }
+
+    private Evaluation evaluate(Document policy, Input input) {
+        var selectors = new PeerSelectors(policy);
+        Set<ResourceKey> all = input.pods().orElseThrow().keySet();
+        Collection<ResourceKey> workloads =
+                selectors.hasNamespaceSelector() ? all : ResourceRanges.inNamespace(all, namespace);
+        return new Evaluation(
+                versionOf(policy),
+                selectors,
+                selectors.supplementFor(
+                        podsOf(workloads, input).filter(selectors::matches).toList()));
+    }
+
+    /** Leaves out cluster-scoped workloads, whose pods may be in any namespace. */
+    private static Stream<PeerSelectors.Pod> podsOf(
+            Collection<ResourceKey> workloads, Input input) {
+        return workloads.stream()
+                .filter(workload -> input.namespaceLabels().containsKey(workload.namespace()))
+                .flatMap(workload ->
+                        input.pods().orElse(Map.of()).getOrDefault(workload, List.of()).stream()
+                                .map(pod ->
+                                        new PeerSelectors.Pod(
+                                                workload.namespace(),
+                                                input.namespaceLabels()
+                                                        .getOrDefault(
+                                                                workload.namespace(), Map.of()),
+                                                pod.labels(),
+                                                pod.addresses())));
+    }
+
+    private ResourceKey keyOf(Document policy) {
+        String stem =
+                policy.name().length() <= MAX_POLICY_NAME_LENGTH ? policy.name() : policy.uid();
+        return new ResourceKey(
+                ResourceType.NETWORK_POLICIES, namespace, stem + ".portolan-" + source);
+    }
+
+    private static String versionOf(Document policy) {
+        return policy.uid() + "/" + policy.at("metadata", "generation").asLong();
+    }
+
+    /**
+     * The policy owns its supplement, which so goes with it even while the control cluster is down.
+     */
+    private Document manifest(ResourceKey key, Document policy, Document spec) {
+        ObjectNode root = ObjectSkeleton.of("networking.k8s.io/v1", "NetworkPolicy", key);
+        root.withObject("/metadata/labels")
+                .put(ManagedMetadata.DERIVED, "remote-peers")
+                .put(ImportNames.SOURCE_CLUSTER, source.value());
+        root.withObject("/metadata/annotations").put(POLICY_VERSION, versionOf(policy));
+        root.withArray("/metadata/ownerReferences")
+                .add(
+                        Json.object("networking.k8s.io/v1", "NetworkPolicy")
+                                .put("name", policy.name())
+                                .put("uid", policy.uid()));
+        root.set("spec", spec.mutableCopy());
+        ManagedMetadata.stampInPlace(root, federation);
+        return Document.wrap(root);
+    }
+}

@@ -1,0 +1,196 @@
+package dev.portolan.xds;
+
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import com.google.protobuf.Any;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.MessageText;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.propagation.imports.CallTarget;
+
+import io.envoyproxy.envoy.service.discovery.v3.DiscoveryRequest;
+import io.envoyproxy.envoy.service.discovery.v3.DiscoveryResponse;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.grpc.common.GrpcStatus;
+import io.vertx.grpc.server.GrpcServerRequest;
+import io.vertx.grpc.server.GrpcServerResponse;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * One client's aggregated stream, in the state-of-the-world variant of the <a
+ * href="https://www.envoyproxy.io/docs/envoy/latest/api-docs/xds_protocol">xDS protocol</a>. A
+ * client that reads slowly skips versions, so none pile up. Confined to the call's event loop.
+ */
+final class DiscoveryStream {
+    private static final Logger LOG = LoggerFactory.getLogger(DiscoveryStream.class);
+    private static final int MAX_NAMES = 100;
+
+    private static final String LISTENERS = "type.googleapis.com/envoy.config.listener.v3.Listener";
+    private static final String CLUSTERS = "type.googleapis.com/envoy.config.cluster.v3.Cluster";
+    private static final String ENDPOINTS =
+            "type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment";
+
+    /**
+     * @param name empty for the types of which each response must have all resources
+     */
+    private record Subject(String type, String name) {}
+
+    private final GrpcServerResponse<DiscoveryRequest, DiscoveryResponse> responses;
+    private final EndpointWatches endpoints;
+    private final Predicate<ClusterName> isMember;
+    private final Context eventLoop = Vertx.currentContext();
+    private final Map<String, Set<String>> namesByType = new HashMap<>();
+    private final Map<String, ResourceStore.Subscription> watches = new HashMap<>();
+    private final SequencedMap<Subject, List<Any>> unsent = new LinkedHashMap<>();
+    private Optional<ClusterName> caller = Optional.empty();
+    private long version;
+
+    private boolean hasRejected;
+    private boolean isClosed;
+
+    DiscoveryStream(
+            GrpcServerResponse<DiscoveryRequest, DiscoveryResponse> responses,
+            EndpointWatches endpoints,
+            Predicate<ClusterName> isMember) {
+        this.responses = responses;
+        this.endpoints = endpoints;
+        this.isMember = isMember;
+    }
+
+    /** Serves the call until either side ends it. */
+    void serve(GrpcServerRequest<DiscoveryRequest, DiscoveryResponse> requests) {
+        responses.drainHandler(_ -> flush());
+        responses.exceptionHandler(_ -> close());
+        requests.exceptionHandler(_ -> close());
+        requests.errorHandler(_ -> close());
+        requests.invalidMessageHandler(
+                _ -> end(GrpcStatus.INVALID_ARGUMENT, "the request is malformed or too large"));
+        requests.endHandler(_ -> end(GrpcStatus.OK, ""));
+        requests.handler(request -> {
+            try {
+                onRequest(request);
+            } catch (IllegalArgumentException e) {
+                end(GrpcStatus.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
+            }
+        });
+    }
+
+    private void onRequest(DiscoveryRequest request) {
+        String type = request.getTypeUrl();
+        // Only the first request has to name the node.
+        caller =
+                caller.or(() ->
+                        ClusterName.tryParse(request.getNode().getCluster()).filter(isMember));
+        if (caller.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "node.cluster of the xDS bootstrap must name the member in which the client"
+                        + " runs");
+        }
+        if (request.hasErrorDetail() && !hasRejected) {
+            hasRejected = true;
+            LOG.warn(
+                    "event=xds-rejected member={} reason={}",
+                    caller.get(),
+                    new TextNode(MessageText.abbreviate(request.getErrorDetail().getMessage())));
+        }
+        Set<String> names = Set.copyOf(request.getResourceNamesList());
+        if (isClosed
+                || !Set.of(LISTENERS, CLUSTERS, ENDPOINTS).contains(type)
+                || names.equals(namesByType.put(type, names))) {
+            return;
+        }
+        if (names.size() > MAX_NAMES) {
+            throw new IllegalArgumentException(
+                    "one stream may watch at most " + MAX_NAMES + " targets");
+        }
+        names.forEach(CallTarget::parse);
+        if (type.equals(ENDPOINTS)) {
+            watchEndpoints(names, caller.get());
+        } else {
+            send(
+                    new Subject(type, ""),
+                    names.stream()
+                            .map(
+                                    type.equals(LISTENERS)
+                                            ? XdsResources::listener
+                                            : XdsResources::cluster)
+                            .toList());
+        }
+    }
+
+    private void watchEndpoints(Set<String> names, ClusterName member) {
+        Map<String, ResourceStore.Subscription> ended =
+                Maps.filterKeys(watches, name -> !names.contains(name));
+        ended.forEach((name, watch) -> {
+            watch.close();
+            unsent.remove(new Subject(ENDPOINTS, name));
+        });
+        ended.clear();
+        for (String name : Set.copyOf(Sets.difference(names, watches.keySet()))) {
+            if (endpoints.isBusy()) {
+                end(GrpcStatus.RESOURCE_EXHAUSTED, "too many new targets wait; try again");
+                return;
+            }
+            watches.put(
+                    name,
+                    endpoints.watch(
+                            new EndpointWatches.Key(name, member),
+                            resource ->
+                                    eventLoop.runOnContext(_ -> {
+                                        if (watches.containsKey(name)) {
+                                            send(new Subject(ENDPOINTS, name), List.of(resource));
+                                        }
+                                    })));
+        }
+    }
+
+    private void send(Subject subject, List<Any> resources) {
+        unsent.put(subject, resources);
+        flush();
+    }
+
+    private void flush() {
+        while (!unsent.isEmpty() && !responses.writeQueueFull()) {
+            Map.Entry<Subject, List<Any>> next = Objects.requireNonNull(unsent.pollFirstEntry());
+            String nonce = Long.toString(++version);
+            responses
+                    .write(
+                            DiscoveryResponse.newBuilder()
+                                    .setTypeUrl(next.getKey().type())
+                                    .setVersionInfo(nonce)
+                                    .setNonce(nonce)
+                                    .addAllResources(next.getValue())
+                                    .build())
+                    .onFailure(_ -> close());
+        }
+    }
+
+    private void end(GrpcStatus status, String message) {
+        if (!isClosed) {
+            close();
+            var _ = responses.status(status).statusMessage(message).end();
+        }
+    }
+
+    private void close() {
+        isClosed = true;
+        watches.values().forEach(ResourceStore.Subscription::close);
+        watches.clear();
+        unsent.clear();
+    }
+}

@@ -1,0 +1,116 @@
+package dev.portolan.xds;
+
+import dev.portolan.api.flow.ClientConnection;
+import dev.portolan.api.listener.ApiStartupException;
+import dev.portolan.api.listener.HttpsListener;
+import dev.portolan.api.listener.ServingEndpoint;
+import dev.portolan.api.security.UserIdentity;
+import dev.portolan.controller.ControllerRuntime;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.resource.ReadConsistency;
+
+import io.envoyproxy.envoy.service.discovery.v3.DiscoveryRequest;
+import io.envoyproxy.envoy.service.discovery.v3.DiscoveryResponse;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.Http2Settings;
+import io.vertx.grpc.common.GrpcMessageDecoder;
+import io.vertx.grpc.common.GrpcMessageEncoder;
+import io.vertx.grpc.common.ServiceMethod;
+import io.vertx.grpc.common.ServiceName;
+import io.vertx.grpc.server.GrpcServer;
+import io.vertx.grpc.server.GrpcServerOptions;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+
+/**
+ * Envoy's aggregated discovery service for the exported services, over TLS. Like DNS, it asks for
+ * no credentials, which most gRPC libraries cannot send to an xDS server. Every node serves it,
+ * even without a quorum.
+ */
+public final class XdsServer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(XdsServer.class);
+    private static final int MAX_REQUEST_BYTES = 32 << 10;
+    private static final int MAX_STREAMS_PER_CONNECTION = 2;
+
+    private static final ServiceMethod<DiscoveryRequest, DiscoveryResponse> STREAM =
+            ServiceMethod.server(
+                    ServiceName.create("envoy.service.discovery.v3", "AggregatedDiscoveryService"),
+                    "StreamAggregatedResources",
+                    GrpcMessageEncoder.encoder(),
+                    GrpcMessageDecoder.decoder(DiscoveryRequest.newBuilder()));
+
+    private final HttpsListener listener;
+
+    private XdsServer(HttpsListener listener) {
+        this.listener = listener;
+    }
+
+    /**
+     * Starts a server and blocks until it is listening. Do not call this on an event loop.
+     *
+     * @throws ApiStartupException if the port cannot be opened
+     */
+    public static XdsServer start(
+            Vertx vertx, ServingEndpoint endpoint, ControllerRuntime.Ports ports) {
+        var watches = new EndpointWatches();
+        Predicate<ClusterName> isMember =
+                name ->
+                        ports.store()
+                                .get(MemberCluster.key(name), ReadConsistency.LOCAL)
+                                .isPresent();
+        GrpcServer grpc =
+                GrpcServer.server(
+                                vertx, new GrpcServerOptions().setMaxMessageSize(MAX_REQUEST_BYTES))
+                        .callHandler(
+                                STREAM,
+                                call ->
+                                        new DiscoveryStream(call.response(), watches, isMember)
+                                                .serve(call));
+        var controller =
+                ControllerRuntime.start(
+                        ports.onEveryNode(),
+                        List.of(EndpointReconciler.of(ports.store(), watches)));
+        HttpsListener listener =
+                HttpsListener.open(
+                        vertx,
+                        endpoint,
+                        options ->
+                                options.setInitialSettings(
+                                        new Http2Settings()
+                                                .setMaxConcurrentStreams(
+                                                        MAX_STREAMS_PER_CONNECTION)),
+                        request -> {
+                            // Vert.x would inflate a compressed message without a limit.
+                            if (!Objects.requireNonNullElse(
+                                            request.getHeader("grpc-encoding"), "identity")
+                                    .equals("identity")) {
+                                var _ = request.response().setStatusCode(415).end();
+                                return;
+                            }
+                            ClientConnection connection = ClientConnection.of(request);
+                            var _ = connection.beginRequest(UserIdentity.ANONYMOUS);
+                            request.response().closeHandler(_ -> connection.endRequest());
+                            grpc.handle(request);
+                        },
+                        controller::close);
+        LOG.info("event=xds-started url={}", listener.url());
+        return new XdsServer(listener);
+    }
+
+    /** Returns the bound port. */
+    public int port() {
+        return listener.port();
+    }
+
+    /** Ends all streams. Their clients keep their endpoints. */
+    @Override
+    public void close() {
+        listener.close();
+    }
+}
